@@ -39,9 +39,12 @@ bulwark_library(durable
   SOURCES
     node_in_memory.cpp
     node_partitions.cpp
+    backup/archive_source.cpp
+    backup/backup_cut.cpp
     backup/backup_run.cpp
     backup/backup_service.cpp
     backup/first_rows.cpp
+    backup/group_replay.cpp
     backup/key_export.cpp
     backup/loaded_group.cpp
     backup/partitioned_backup.cpp

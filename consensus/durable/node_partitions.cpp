@@ -61,11 +61,11 @@ caf::actor route_table(const partitions::partition_context& context, const parti
 /// Returns what receives the messages of other nodes.
 caf::actor make_endpoint(const partitions::partition_context& context) {
   return make_relay(context.manager->home_system(), [directory = context.directory, manager = context.manager,
-                                                     backups = context.backups](letter message) {
+                                                     backups = context.local_backups](letter message) {
     if (message.content.match_elements<placement::node_summary>())
       return post_letter(manager, std::move(message));
     if (!message.content.match_elements<partitions::partition_call>())
-      return post_letter(backups, std::move(message));
+      return post_letter(backups(), std::move(message));
     const auto& call = message.content.get_as<partitions::partition_call>(0);
     directory->send_local(call.partition, call.table, {std::move(message.sender), message.id, call.content});
   });
@@ -107,6 +107,38 @@ std::function<void()> starter_of(std::vector<child> children, const caf::actor& 
   };
 }
 
+child backup_child(const context_ptr& context) {
+  return member_child("backups", context->backups, [context](caf::actor_system& system, const caf::actor&) {
+    return partitions::spawn_backup_service(system, context);
+  });
+}
+
+/// Starts the backup service on demand, under the current incarnation of the branch's supervisor.
+class backup_starter {
+ public:
+  explicit backup_starter(const context_ptr& context) : context_{context} {}
+
+  void set_supervisor(const caf::actor& supervisor) {
+    const std::lock_guard guard{mutex_};
+    supervisor_ = supervisor.address();
+  }
+
+  [[nodiscard]] caf::actor start() const {
+    const auto context = context_.lock();
+    if (!context) return {};
+    if (ref_stats(context->backups).state == ref_state::bound) return context->backups;
+    const std::lock_guard guard{mutex_};
+    if (const auto alive = caf::actor_cast<caf::actor>(supervisor_))
+      caf::anon_send(alive, start_child{backup_child(context)});
+    return context->backups;
+  }
+
+ private:
+  const std::weak_ptr<const partitions::partition_context> context_;
+  mutable std::mutex mutex_;
+  caf::actor_addr supervisor_;
+};
+
 /// These children run only in a partitioned cluster.
 std::vector<child> partitioned_children(const context_ptr& context,
                                         const partitions::local_replicas& replicas) {
@@ -116,7 +148,7 @@ std::vector<child> partitioned_children(const context_ptr& context,
         std::move(id), std::move(reference),
         [=](caf::actor_system& system, const caf::actor&) { return spawn(system, arguments...); }));
   };
-  add("backups", context->backups, partitions::spawn_backup_service, context);
+  children.push_back(backup_child(context));
   for (const auto& table : context->tables)
     add("mover-" + table.name, {}, partitions::spawn_table_mover, context, table);
   for (const auto& [table, router] : context->query_routers)
@@ -208,6 +240,9 @@ child node_partitions::attach(const node_branches& branches) {
   context_->board = branches.board();
   context_->disk = branches.disk();
   context_->root_log = branches.log();
+  const auto backups = std::make_shared<backup_starter>(context_);
+  context_->local_backups = [backups] { return backups->start(); };
+  context_->directory->context = context_;
   context_->directory->attach_to(branches.services(), branches.board());
   context_->directory->add_local(root_index, {{"", branches.replica()}});
   context_->directory->endpoints().offer(partitions::partition_endpoint, make_endpoint(*context_));
@@ -215,10 +250,17 @@ child node_partitions::attach(const node_branches& branches) {
 
   const auto replicas = partitions::local_replicas::open(context_);
   replicas_ = replicas;
+  context_->log_group_of = [weak = std::weak_ptr{replicas}](std::uint32_t group) -> std::optional<group_id> {
+    const auto alive = weak.lock();
+    const auto groups = alive ? alive->groups() : std::map<std::uint32_t, group_id>{};
+    return groups.contains(group) ? std::optional{groups.at(group)} : std::nullopt;
+  };
   const auto children = partitioned_children(context_, *replicas);
   const auto manager = member_child(
       "manager", context_->manager,
-      [context = context_, replicas, children](caf::actor_system& system, const caf::actor& supervisor) {
+      [context = context_, replicas, children, backups](caf::actor_system& system,
+                                                        const caf::actor& supervisor) {
+        backups->set_supervisor(supervisor);
         if (const auto& storage = context->options.storage)
           storage->status()->when_used(starter_of(storage_children(context, replicas), supervisor));
         return partitions::spawn_partition_manager(system, context, replicas,

@@ -95,7 +95,7 @@ class file_log_store::impl {
       if (installed)
         begin_behind(group, which.at);
       else if (snapshots_.count(group) > 1 && !index_[group].is_retained())
-        begin_behind(group, snapshots_.newest_but_one(group));
+        begin_behind(group, index_[group].truncation_limit(snapshots_.newest_but_one(group)));
     } catch (const log_failure& failure) {
       // The next snapshot frees what this one could not; but a gap in the log must be known as such.
       if (failure.code() == log_error::failed) broken_ = failure.what();
@@ -120,6 +120,7 @@ class file_log_store::impl {
 
   slot kept(group_id group) { return index_[group].kept(); }
   void retain(group_id group, std::uint64_t bytes_max) { index_[group].retained_bytes = bytes_max; }
+  void hold_for_archive(group_id group, archive_hold hold) { index_[group].hold = hold; }
 
   void begin_purge() {
     change([this] { tail_.start_clean_segment(); });
@@ -350,6 +351,9 @@ snapshot_part file_log_store::read_snapshot(group_id group, slot at, std::uint64
 }
 void file_log_store::erase(group_id group) { impl_->erase(group); }
 void file_log_store::retain(group_id group, std::uint64_t bytes_max) { impl_->retain(group, bytes_max); }
+void file_log_store::hold_for_archive(group_id group, archive_hold hold) {
+  impl_->hold_for_archive(group, hold);
+}
 void file_log_store::begin_purge() { impl_->begin_purge(); }
 bool file_log_store::continue_purge() { return impl_->continue_purge(); }
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bulwark/consensus/core/ids.hpp"
+#include "bulwark/consensus/log_store.hpp"
 
 namespace bulwark::consensus {
 
@@ -28,6 +29,7 @@ class group_index {
   ballot promised;
   slot chosen{};
   std::uint64_t retained_bytes = 0;  ///< See log_store::retain().
+  archive_hold hold;
 
   void put(slot at, record_location where) {
     if (at <= kept_) return;
@@ -56,10 +58,10 @@ class group_index {
   /// By segment, ascending: the size of what it holds of this group, for those that hold something.
   [[nodiscard]] const std::map<std::uint32_t, std::uint64_t>& bytes_in() const { return bytes_in_; }
 
-  [[nodiscard]] bool is_retained() const {
-    std::uint64_t total = 0;
-    for (const auto& [segment, size] : bytes_in_) total += size;
-    return total > 0 && total <= retained_bytes;
+  [[nodiscard]] bool is_retained() const { return fits_into(retained_bytes); }
+  /// Returns how far the log may be truncated, if the snapshots allow that up to `wanted`.
+  [[nodiscard]] slot truncation_limit(slot wanted) const {
+    return fits_into(hold.bytes_max) ? std::min(wanted, hold.archived) : wanted;
   }
 
   /// None if nothing was accepted in the slot.
@@ -81,6 +83,12 @@ class group_index {
   }
 
  private:
+  [[nodiscard]] bool fits_into(std::uint64_t bytes_max) const {
+    std::uint64_t total = 0;
+    for (const auto& [segment, size] : bytes_in_) total += size;
+    return total > 0 && total <= bytes_max;
+  }
+
   static constexpr std::uint64_t page_slots = 128;
   using page_type = std::array<record_location, page_slots>;
 

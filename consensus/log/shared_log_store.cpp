@@ -102,6 +102,11 @@ void shared_log_store::retain(group_id group, std::uint64_t bytes_max) {
   store_->retain(group, bytes_max);
 }
 
+void shared_log_store::hold_for_archive(group_id group, archive_hold hold) {
+  const std::lock_guard lock{mutex_};
+  store_->hold_for_archive(group, hold);
+}
+
 void shared_log_store::begin_purge() {
   const std::lock_guard lock{mutex_};
   store_->begin_purge();

@@ -23,6 +23,7 @@ constexpr std::string_view holds_not{"holds not"};
 /// These continue the numbers of the membership's commands, so earlier releases reject them as malformed.
 constexpr std::string_view founding_prefix{"\x01\x60"};
 constexpr std::string_view finalize_prefix{"\x01\x61"};
+constexpr std::string_view token_floor_prefix{"\x01\x62"};
 /// This follows the format version of a saved membership, so earlier releases refuse the snapshot.
 constexpr std::string_view saved_version_prefix{"\x02"};
 
@@ -82,6 +83,12 @@ bytes finalize_request(std::uint32_t version) {
   return std::string{group_mark} + with_version(finalize_prefix, version);
 }
 
+bytes token_floor_request(std::uint64_t floor) {
+  auto command = std::string{group_mark}.append(token_floor_prefix);
+  wire_writer{command}.put(floor);
+  return command;
+}
+
 group_machine::group_machine(std::unique_ptr<state_machine> service, std::shared_ptr<member_board> board)
     : state_machine_decorator{std::move(service), group_mark, saved_mark}, board_{std::move(board)} {}
 
@@ -91,6 +98,10 @@ void group_machine::publish_version() const {
 }
 
 bytes group_machine::apply_own(std::string_view command) {
+  if (command.starts_with(token_floor_prefix)) {
+    group_.raise_tokens(wire_reader{command.substr(token_floor_prefix.size())}.take<std::uint64_t>());
+    return {};
+  }
   auto version = take_version(command, founding_prefix);
   if (version && (version_ != 0 || !is_pristine(group_))) return {};
   if (!version) version = take_version(command, finalize_prefix);
@@ -118,7 +129,8 @@ bytes group_machine::query_own(std::string_view question) const {
 
 std::optional<bytes> group_machine::save_own() const {
   if (version_ != 0) return with_version(saved_version_prefix, version_) + group_.save();
-  return is_pristine(group_) ? std::nullopt : std::optional{group_.save()};
+  return is_pristine(group_) && group_.names().last_token() == 0 ? std::nullopt
+                                                                 : std::optional{group_.save()};
 }
 
 std::function<void()> group_machine::read_own(std::optional<std::string_view> saved) {

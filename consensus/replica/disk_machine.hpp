@@ -46,8 +46,10 @@ class disk_machine : public state_machine {
   virtual void end_slot() = 0;
   /// After query(), this returns the function that computes the real reply, or an empty one.
   [[nodiscard]] virtual disk_read take_deferred_query() = 0;
-  /// After begin_backup() or begin_comparison(), this returns a function that gives the pieces after those of
-  /// the cursor, and then an empty piece. The function is empty if nothing is on disk.
+  /// Works like begin_backup(), but leaves nothing out.
+  [[nodiscard]] virtual std::unique_ptr<state_cursor> begin_base() = 0;
+  /// After begin_backup(), begin_base() or begin_comparison(), this returns a function that gives the pieces
+  /// after those of the cursor, and then an empty piece. The function is empty if nothing is on disk.
   [[nodiscard]] virtual disk_read take_disk_pieces() = 0;
 
   // These may be called while another thread applies a slow command.

@@ -13,6 +13,13 @@ namespace {
 
 caf::error no_room() { return to_error(log_failure{log_error::no_space, "there is no room for the state"}); }
 
+std::unique_ptr<state_cursor> begin_reading(const get_state& request, state_machine& machine) {
+  if (!request.write_to) return machine.begin_comparison();
+  if (!request.is_base) return machine.begin_backup();
+  auto* const on_disk = dynamic_cast<disk_machine*>(&machine);
+  return on_disk ? on_disk->begin_base() : machine.begin_save();
+}
+
 }  // namespace
 
 void state_askers::add(const get_state& what, slot now_at, promise asker) {
@@ -29,9 +36,7 @@ void state_askers::show(slot at, state_machine& machine) {
   const bool was_idle = gathering_.empty();
   for (; !waiting_.empty() && waiting_.begin()->first <= at; waiting_.erase(waiting_.begin())) {
     auto& [wanted, one] = *waiting_.begin();
-    auto rest = wanted != at        ? nullptr
-                : one.what.write_to ? machine.begin_backup()
-                                    : machine.begin_comparison();
+    auto rest = wanted == at ? begin_reading(one.what, machine) : nullptr;
     if (rest)
       begin(one, at, std::move(rest), machine);
     else

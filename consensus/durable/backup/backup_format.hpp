@@ -2,7 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
+
+#include "bulwark/actors/core/wire.hpp"
+#include "placement/shard_layout.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -20,5 +24,15 @@ inline constexpr std::string_view backup_mark =
 inline constexpr std::uint8_t backup_version = 1, backup_version_with_splits = 2;
 inline constexpr std::size_t backup_header_bytes = backup_mark.size() + 5;
 inline constexpr std::size_t section_header_bytes = 12;
+
+[[nodiscard]] inline std::string backup_header(placement::shard_layout shards) {
+  std::string header{backup_mark};
+  if (shards.count == shards.first_count)
+    wire_writer{header}.write(backup_version, shards.count);
+  else
+    wire_writer{header}.write(backup_version_with_splits, static_cast<std::uint16_t>(shards.count),
+                              static_cast<std::uint16_t>(shards.first_count));
+  return header;
+}
 
 }  // namespace bulwark::consensus::partitions

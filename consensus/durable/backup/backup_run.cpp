@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "backup/backup_run.hpp"
 
-#include <set>
-
+#include "backup/backup_cut.hpp"
 #include "backup/backup_format.hpp"
 #include "bulwark/consensus/core/wire.hpp"
-#include "log/random_not_zero.hpp"
 #include "partitions/partition_messages.hpp"
 #include "partitions/repetition.hpp"
-#include "partitions/splits/split_driver.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -18,7 +15,6 @@ using namespace std::chrono_literals;
 
 constexpr duration capture_request_timeout = 30s;
 constexpr duration capture_poll_period = 5ms;
-constexpr duration cut_timeout = 2s;
 constexpr std::uint32_t backup_piece_bytes = 1U << 20;
 constexpr retry_options backup_retries{
     .tries = 8, .delays = {.initial = 200ms, .max = 2s}, .is_repeatable = true};
@@ -27,8 +23,7 @@ later<bool> poll_again() {
   return wait_for(capture_poll_period).then([] { return false; });
 }
 
-/// One attempt of a backup, with an ID of its own. Its control commands are never repeated, because a
-/// repeated `begin` could hide that a pause had ended.
+/// One attempt of a backup, with an ID of its own.
 class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
  public:
   backup_attempt(context_ptr context, backup_options options)
@@ -37,7 +32,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
   later<snapshot_id> run() {
     if (auto problem = choose_sources()) return problem;
     const auto self = shared_from_this();
-    return (options_.is_rescue ? begin_captures() : capture_cut())
+    return (options_.is_rescue ? begin_captures() : cut_->run(begin_captures()))
         .then([self] { return repeat_until_done([self] { return self->copy_piece(); }); })
         .then([self] {
           self->discard();
@@ -67,12 +62,11 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
           node == directory.self() ? context_->backups : directory.endpoints().find(node, partition_endpoint);
       if (receiver)
         sources_.push_back({partition, receiver});
-      else if (!options_.is_rescue && (!is_founded(partition) || map_.is_unfinished(partition)))
-        left_out_.insert(partition);
-      else if (!is_unused(partition))
+      else if (options_.is_rescue ? !is_unused(partition) : !cut_->try_leave_out(partition))
         missing += ' ' + directory.name_of(partition);
     }
-    if (const auto child = shards_.count + 1; options_.is_rescue && is_founded(child) && !is_unused(child))
+    if (const auto child = shards_.count + 1;
+        options_.is_rescue && cut_->is_founded(child) && !is_unused(child))
       missing += ' ' + directory.name_of(child);
     if (missing.empty() || options_.skips_lost_partitions) return {};
     if (!options_.is_rescue)
@@ -85,9 +79,8 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
   /// A partition without tables has an empty log, which looks like that of a lost disk. So does one whose
   /// parent still has its shards.
   [[nodiscard]] bool is_unused(std::uint32_t partition) const {
-    if (!options_.is_rescue) return false;
     const auto& directory = *context_->directory;
-    if (map_.is_unfinished(partition)) {
+    if (cut_->map.is_unfinished(partition)) {
       const auto parent = shards_.parent_of(partition);
       return directory.find_local(parent, {}) &&
              !directory.splits_of(parent).has_sealed(shards_.first_shards_of(partition));
@@ -95,82 +88,9 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     return std::ranges::count(context_->tables, partition != shards_.jobs(), &movable_table::has_keys) == 0;
   }
 
-  /// A partition is founded only once all of its first nodes are up. One that the map does not have counts as
-  /// founded if the node has heard of it.
-  [[nodiscard]] bool is_founded(std::uint32_t partition) const {
-    return partition < map_.partitions.size() ? map_.partitions[partition].is_founded()
-                                              : partition <= shards_.count;
-  }
-
-  /// Fails unless the partitions that are left out have had no data so far. The layout comes from the replica
-  /// whose capture has begun, so it is no older than that capture, unless the replica has restarted and
-  /// forgotten the cut.
-  [[nodiscard]] later<done> confirm_left_out() const {
-    const auto layout = context_->directory->layout();
-    const auto& map = layout->map;
-    const auto too_late = temporary_error("a partition was created during the backup");
-    if (context_->directory->cuts[root_index] != id_) return too_late;
-    const auto require_unsealed = [too_late](const splits::split_reply& parent) -> later<done> {
-      if (parent.is_sealed) return too_late;
-      return done{};
-    };
-    std::vector<later<done>> checks;
-    for (std::uint32_t index = 0; index < map.partitions.size(); ++index) {
-      if ((index <= shards_.count && !left_out_.contains(index)) || !map.partitions[index].is_founded())
-        continue;
-      if (!map.is_unfinished(index)) return too_late;
-      const splits::split_command check{splits::split_step::check, index, shards_.first_shards_of(index)};
-      checks.push_back(splits::submit_split(*context_, shards_.parent_of(index), check)
-                           .reads_only()
-                           .then(require_unsealed)
-                           .reads_only());
-    }
-    return when_all(std::move(checks)).then([](const std::vector<done>&) {}).reads_only();
-  }
-
-  /// Waits for all partitions, and then fails if any of them has failed.
-  later<done> control_partitions(const bytes& command) const {
-    const auto failure = std::make_shared<caf::error>();
-    const auto remember = [failure](const caf::error& error) {
-      *failure = error;
-      return done{};
-    };
-    std::vector<later<done>> tasks;
-    for (std::uint32_t partition = 0; partition <= shards_.count; ++partition)
-      if (!left_out_.contains(partition))
-        tasks.push_back(context_->control(partition, command).otherwise(remember).reads_only());
-    return when_all(std::move(tasks))
-        .then([failure](const std::vector<done>&) -> later<done> {
-          if (*failure) return *failure;
-          return done{};
-        })
-        .reads_only();
-  }
-
-  /// All partitions are paused when the root is captured, so the backup shows one real moment.
-  later<done> capture_cut() {
-    const auto self = shared_from_this();
-    const auto resume = control_partitions(placement::end_cut_command(id_));
-    const auto resume_and_fail = [resume](const caf::error& error) {
-      return resume.otherwise([](const caf::error&) { return done{}; }).reads_only().then([error] {
-        return later<done>{error};
-      });
-    };
-    return control_partitions(placement::begin_cut_command(id_))
-        .then([self] { return self->context_->control(root_index, placement::begin_cut_command(self->id_)); })
-        .reads_only()
-        .then([self] { return self->begin_captures(); })
-        .reads_only()
-        .then([self] { return self->confirm_left_out(); })
-        .within(cut_timeout)
-        .reads_only()
-        .otherwise(resume_and_fail)
-        .then([resume] { return later<done>{resume}; });
-  }
-
   later<capture_reply> ask_capture(const source& group, std::uint32_t bytes_max) const {
     return ask(group.node, capture_request_timeout,
-               capture_request{id_, group.partition, !options_.is_rescue, copied_.size(), bytes_max})
+               capture_request{cut_->id, group.partition, !options_.is_rescue, copied_.size(), bytes_max})
         .reads_only();
   }
 
@@ -203,12 +123,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     bytes header;
     if (!output_) {
       output_ = options_.open(slot{reply.slot});
-      header = backup_mark;
-      if (shards_.count == shards_.first_count)
-        wire_writer{header}.write(backup_version, shards_.count);
-      else
-        wire_writer{header}.write(backup_version_with_splits, static_cast<std::uint16_t>(shards_.count),
-                                  static_cast<std::uint16_t>(shards_.first_count));
+      header = backup_header(shards_);
     }
     if (copied_.size() == 0) wire_writer{header}.write(sources_[next_source_].partition, reply.size);
     output_->append(header + reply.piece);
@@ -222,16 +137,14 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
   }
 
   void discard() const {
-    for (const auto& group : sources_) caf::anon_send(group.node, discard_captures{id_});
+    for (const auto& group : sources_) caf::anon_send(group.node, discard_captures{cut_->id});
   }
 
   const context_ptr context_;
   const backup_options options_;
-  const shard_layout shards_ = context_->directory->shards();
-  const placement::partition_map map_ = context_->directory->layout()->map;
-  const std::uint64_t id_ = random_not_zero();
+  const std::shared_ptr<backup_cut> cut_ = std::make_shared<backup_cut>(context_);
+  const shard_layout shards_ = cut_->shards;
   std::vector<source> sources_;
-  std::set<std::uint32_t> left_out_;  ///< These partitions have not begun yet.
   std::shared_ptr<snapshot_writer> output_;
   std::size_t next_source_ = 0;
   snapshot_hasher copied_;  ///< Covers the section that is being copied.

@@ -11,7 +11,8 @@ struct take_backup {
   backup_options options;
 };
 
-/// Spawns the actor that runs backups, and saves this node's replicas for them. It has a thread of its own.
+/// Spawns the actor that runs backups, and saves this node's replicas for them. It also serves
+/// archive_messages.hpp. It has a thread of its own.
 [[nodiscard]] caf::actor spawn_backup_service(caf::actor_system& system, context_ptr context);
 
 }  // namespace bulwark::consensus::partitions

@@ -45,7 +45,7 @@ std::map<std::string, named_machines::factory> loaded_group::factories_for(std::
   std::map<std::string, named_machines::factory> factories;
   const auto add = [&](const std::string& name, named_machines::claim_status) {
     const auto table = find_movable_table(name);
-    if (!table) return;
+    if (!table) return other_states_.push_back(name);
     factories[name] = [this, name, has_keys = table->has_keys] {
       auto machine = has_keys ? keys::make_table_machine() : jobs::make_job_machine();
       tables_[name] = machine.get();

@@ -19,11 +19,15 @@ class loaded_group {
 
   /// These have a hosted_table or hosted_jobs.
   [[nodiscard]] const std::map<std::string, state_machine*>& tables() const { return tables_; }
+  [[nodiscard]] const std::vector<std::string>& other_states() const { return other_states_; }
   /// Makes the state that of a root with this layout.
   void set_layout(const placement::cluster_layout& layout);
   void write(const piece_sink& output);
 
  private:
+  // factories_for() fills this, so it is declared before `machines_`.
+  std::vector<std::string> other_states_;
+
   [[nodiscard]] std::map<std::string, named_machines::factory> factories_for(std::string_view saved);
 
   std::map<std::string, state_machine*> tables_;

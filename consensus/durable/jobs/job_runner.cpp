@@ -18,6 +18,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "job_status.hpp"
 #include "lease/lease_holder.hpp"
+#include "lease/work_pause.hpp"
 #include "missing_worker_watch.hpp"
 
 namespace bulwark::consensus::jobs {
@@ -200,7 +201,9 @@ class job_runner final : public lease_holder {
             [this](const caf::error&) { is_polling_ = false; });
   }
 
-  [[nodiscard]] bool takes_work() const { return !stop_reason_ && !node_context_.is_draining(); }
+  [[nodiscard]] bool takes_work() const {
+    return !stop_reason_ && !node_context_.is_draining() && !work_pause::of_this_node().is_in_force();
+  }
 
   [[nodiscard]] worker_pool* pool_for(const std::string& kind) {
     const auto found = std::ranges::find_if(idle_pools_, [&](const worker_pool& candidate) {

@@ -17,4 +17,5 @@ BULWARK_FIELDS(feed_entry)
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_data, 200, declare_indexes, read_indexes, index_report,
                               find_entries, found_entries, check_rows, checked_rows, read_elements,
-                              element_page, read_feed, feed_page, file_step, replace_state)
+                              element_page, read_feed, feed_page, file_step, replace_state, restore_key,
+                              restore_items)

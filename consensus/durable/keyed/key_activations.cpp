@@ -15,6 +15,7 @@
 #include "data_protocol.hpp"
 #include "kind_settings.hpp"
 #include "lease/lease_holder.hpp"
+#include "lease/work_pause.hpp"
 #include "outbox_transport.hpp"
 #include "stored_answers.hpp"
 #include "suspects.hpp"
@@ -208,6 +209,8 @@ void key_activations::abandon() {
 }
 
 // -- effects
+
+bool key_activations::is_work_paused() const { return work_pause::of_this_node().is_in_force(); }
 
 std::int64_t key_activations::time_of_day_ms() const {
   return consensus::time_of_day_ms(host_.home_system());

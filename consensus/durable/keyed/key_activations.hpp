@@ -57,6 +57,7 @@ class key_activations final : private host_effects {
 
  private:
   std::int64_t time_of_day_ms() const override;
+  bool is_work_paused() const override;
   std::string_view memory_problem() const override;
   key_request_ptr make_request() override { return std::make_unique<pending_request>(); }
   void reply(const key_request& request, const key_reply& answer) override;

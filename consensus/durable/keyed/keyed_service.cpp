@@ -156,15 +156,36 @@ bool keyed_actor_base::takes(caf::mailbox_element& element) {
   }
   if (is_exit(content)) return false;
   if (!may_work()) return true;
-  if (!content.match_elements<consensus::key_data::replace_state>()) return false;
+  using consensus::key_data::restore_items, consensus::key_data::restore_key;
+  if (!content.match_elements<consensus::key_data::replace_state>() &&
+      !content.match_elements<restore_key>() && !content.match_elements<restore_items>())
+    return false;
   import_state(element);
   return true;
 }
 
 void keyed_actor_base::import_state(const caf::mailbox_element& element) {
+  namespace data = consensus::key_data;
+  const auto& content = element.content();
   auto answer = caf::make_message(true);
   try {
-    replace_state(without_schema(element.content().get_as<consensus::key_data::replace_state>(0).state));
+    if (content.match_elements<data::restore_items>()) {
+      const auto& [header, items, stored_ms] = content.get_as<data::restore_items>(0);
+      auto& edit = edit_of(consensus::keys::collection_kind::items, header.name);
+      for (const auto& [position, value] : items) edit.elements[position] = without_schema(value);
+      edit.stored_ms = stored_ms;
+      edit.last = header.last;
+      edit.retention = {header.count_max, header.age_max_ms};
+    } else if (content.match_elements<data::restore_key>()) {
+      const auto& restored = content.get_as<data::restore_key>(0);
+      const auto state = without_schema(restored.state);
+      if (!state.form.empty()) replace_state(state);  // If this throws, nothing must have been erased.
+      erase();
+      if (!state.form.empty()) replace_state(state);
+      alarms_ = restored.alarms;
+    } else {
+      replace_state(without_schema(content.get_as<data::replace_state>(0).state));
+    }
     is_replaced_ = true;
   } catch (const schema_error& problem) {
     answer = caf::make_message(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));

@@ -29,6 +29,10 @@ struct partition_context {
   /// Gives a replica of a new partition its first state; see migration/seeding.hpp.
   std::function<later<done>(const std::shared_ptr<const partition_context>&, std::uint32_t, group_id)>
       seed_replica{};
+  /// Returns the ID that this node's replica of a group has in its log, if there is such a replica.
+  std::function<std::optional<group_id>(std::uint32_t)> log_group_of{};
+  /// Returns `backups`. Without partitions, that service runs only once this has been called.
+  std::function<caf::actor()> local_backups{};
 
   // These come from the node's branches.
   node_branches_options node{};

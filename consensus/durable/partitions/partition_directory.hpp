@@ -25,6 +25,8 @@ inline constexpr const char* partition_endpoint = "bulwark.partitions";
 
 [[nodiscard]] std::string partition_name(std::uint32_t partition, shard_layout shards);
 
+struct partition_context;
+
 /// Tells the actors of a node where the partitions are, and carries their messages there. It is thread-safe.
 class partition_directory : public std::enable_shared_from_this<partition_directory> {
  public:
@@ -93,6 +95,7 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   // -- the actors
 
   caf::actor writer;  ///< This refers to the group_writer. It is set before any actor uses the directory.
+  std::weak_ptr<const partition_context> context;  ///< So is this.
 
   void add_local(std::uint32_t partition, local_actors actors);
   local_actors remove_local(std::uint32_t partition);

@@ -115,6 +115,11 @@ void pending_rows::on_logged(slot chosen) {
   logged_ = std::max(logged_, chosen);
 }
 
+slot pending_rows::logged() const {
+  const std::lock_guard guard{mutex_};
+  return logged_;
+}
+
 bool pending_rows::is_backlogged() const {
   const std::lock_guard guard{mutex_};
   // Changes that wait for the log must not stop that log.

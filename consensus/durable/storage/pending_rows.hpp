@@ -69,6 +69,7 @@ class pending_rows final : public row_sink {
   [[nodiscard]] bool is_snapshot_stored() const;
   /// The log durably has all chosen values up to this slot.
   void on_logged(slot chosen);
+  [[nodiscard]] slot logged() const;
   /// Returns whether the replica must take no more entries until the disk has caught up.
   [[nodiscard]] bool is_backlogged() const;
 

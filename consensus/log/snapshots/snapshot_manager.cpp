@@ -73,6 +73,7 @@ caf::result<log_snapshot_saved> snapshot_manager::finish(const log_finish_snapsh
   const auto open = writing_.find(key);
   if (open == writing_.end() || open->second.at != request.at) return log_snapshot_saved{false, 0, {}};
   store_->retain(request.group, request.retained_bytes);
+  store_->hold_for_archive(request.group, request.hold);
   auto promise = self_.make_response_promise<log_snapshot_saved>();
   self_.request(open->second.writer, caf::infinite, seal_snapshot{})
       .then([this, key, promise, output = open->second.output](

@@ -90,7 +90,8 @@ void apply_edit(key_extension& extension, collection_edit& edit, const element_s
 
   for (auto& [position, value] : edit.elements) {
     const auto known = sizes.find({header->generation, position});
-    write_element(extension, *header, {header->generation, position, std::move(value), clock.now_ms},
+    const auto stored_ms = edit.stored_ms.contains(position) ? edit.stored_ms.at(position) : clock.now_ms;
+    write_element(extension, *header, {header->generation, position, std::move(value), stored_ms},
                   known == sizes.end() ? 0 : known->second);
   }
   header->last = std::max(header->last, edit.last);
@@ -101,7 +102,7 @@ void apply_edit(key_extension& extension, collection_edit& edit, const element_s
   if (header->count_max != 0 && header->count > header->count_max)
     schedule_upkeep(*header, clock.now_ms + upkeep_delay_ms);
   if (header->age_max_ms != 0 && header->count != 0)
-    schedule_upkeep(*header, clock.now_ms + header->age_max_ms);
+    schedule_upkeep(*header, clock.now_ms + (edit.stored_ms.empty() ? header->age_max_ms : upkeep_delay_ms));
 }
 
 std::string check_file_step(const key_data::file_step& step) {
@@ -137,7 +138,7 @@ std::string add_chunk(key_extension& extension, const key_data::file_step& step,
   if (step.action == key_data::file_action::finish) {
     header->kind = collection_kind::file;
     header->content_type = step.content_type;
-    header->stored_ms = clock.now_ms;
+    header->stored_ms = step.stored_ms != 0 ? step.stored_ms : clock.now_ms;
     header->upkeep_ms = 0;
     retire_if(extension, clock.now_ms, [&](const collection& other) {
       return is_named(collection_kind::file, step.name)(other) && other.upload != step.upload;

@@ -167,7 +167,7 @@ struct read_feed {
   shard_mask shards = all_shards;
 };
 
-// -- These two are addressed to a key.
+// -- These are addressed to a key.
 
 enum class file_action : std::uint8_t { append, finish, abandon, erase };
 
@@ -180,12 +180,28 @@ struct file_step {
   std::int64_t chunks_before = 0;
   std::string bytes{};  ///< `finish` may have the last chunk.
   std::string content_type{};
+  std::int64_t stored_ms = 0;  ///< A file that comes from a backup has its original time.
 };
 
 /// The key's actor handles this without the application's handlers.
 struct replace_state {
   using answer = bool;
   packed state{};  ///< It has its schema; see with_schema().
+};
+
+/// Works like replace_state, but erases the key first.
+struct restore_key {
+  using answer = bool;
+  packed state{};  ///< If it is empty, the key keeps the default state.
+  std::vector<keys::alarm> alarms{};
+};
+
+/// Puts items from a backup into a collection. It may be repeated.
+struct restore_items {
+  using answer = bool;
+  keys::collection header{};               ///< Only its name, its last position and its retention count.
+  std::map<std::int64_t, packed> items{};  ///< They have their schemas.
+  std::map<std::int64_t, std::int64_t> stored_ms{};
 };
 
 }  // namespace bulwark::consensus::key_data

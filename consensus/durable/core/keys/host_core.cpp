@@ -238,6 +238,7 @@ void host_core::advance_all(const std::vector<key_activation*>& keys) {
 
 void host_core::on_timer(const std::string& key, request_kind kind) {
   if (!parts_.shards.serves(shard_of(key))) return;
+  if (std::holds_alternative<due_reminder>(kind) && context_.effects.is_work_paused()) return;
   auto request = context_.effects.make_request();
   request->key = key;
   request->kind = std::move(kind);

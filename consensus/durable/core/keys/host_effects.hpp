@@ -18,6 +18,8 @@ class host_effects {
   [[nodiscard]] virtual std::int64_t time_of_day_ms() const = 0;
   /// While this returns a text, only work in progress may enlarge a key.
   [[nodiscard]] virtual std::string_view memory_problem() const = 0;
+  /// While this holds, no reminder runs, and outboxes send only the commits of transactions.
+  [[nodiscard]] virtual bool is_work_paused() const { return false; }
 
   /// Returns a request without a sender, for a timer.
   [[nodiscard]] virtual key_request_ptr make_request() = 0;

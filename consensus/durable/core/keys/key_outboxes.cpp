@@ -64,6 +64,8 @@ void key_outboxes::attend(key_activation& activation, bool is_moving) {
 
 void key_outboxes::attempt(key_activation& activation, outgoing entry) {
   auto& sender = state_of(activation).sender;
+  if (entry.kind != outgoing_kind::commit && context_.effects.is_work_paused())
+    return sender.postpone(entry, context_.now() + std::chrono::seconds{1});
   auto& crashes = state_of(activation).crashes;
   outbox_crashes::verdict verdict{.may_send = true};
   if (context_.table.is_version_6) {

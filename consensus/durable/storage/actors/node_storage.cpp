@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "node_storage.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 
 namespace bulwark::consensus::rows {
+
+bool is_too_full_for_backups(const std::filesystem::path& directory, const storage_status& status,
+                             std::uint64_t size) {
+  if (status.is_disk_short || is_simulated()) return status.is_disk_short;
+  // Nothing else measures the disk of a node that keeps no rows.
+  std::error_code unknown;
+  const auto space = std::filesystem::space(directory, unknown);
+  return !unknown && lacks_disk_reserve(space.available, status.file_bytes + size);
+}
 
 std::unique_ptr<state_machine> node_storage::make_machine(const replica_place& place,
                                                           const row_service_factory& make_service) {
@@ -10,6 +20,12 @@ std::unique_ptr<state_machine> node_storage::make_machine(const replica_place& p
   settings.retained_log_bytes = [status = status_](std::uint64_t row_bytes) {
     // A longer log would take a peer more time than the rows, and would delay this node's own restart.
     return status->is_disk_short ? 0 : std::min(row_bytes / 2, std::uint64_t{1} << 30);
+  };
+  settings.hold_for_archive = [archived = archived_, status = status_, ticket = replica_ticket_, place] {
+    const auto hold = archived->hold_of(place.group, std::max<long>(ticket.use_count() - 1, 1));
+    if (hold.bytes_max > 0 && is_too_full_for_backups(place.path.parent_path(), *status, hold.bytes_max))
+      return archive_hold{};
+    return hold;
   };
   settings.find_peers = find_peers_;
   settings.on_repaired = [status = status_] { ++status->repairs; };

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "row_machine.hpp"
+#include "storage/archive_positions.hpp"
 #include "storage/storage_status.hpp"
 
 namespace bulwark::consensus::rows {
@@ -15,6 +16,10 @@ struct storage_options {
   bool moves_keys = false;
   std::function<duration()> simulated_delay{};  ///< See row_settings.
 };
+
+/// Returns whether the disk of this directory is too full to keep `size` bytes that only a backup needs.
+[[nodiscard]] bool is_too_full_for_backups(const std::filesystem::path& directory,
+                                           const storage_status& status, std::uint64_t size);
 
 /// Has what the replicas of a node share for their rows. It is thread-safe.
 class node_storage {
@@ -42,6 +47,7 @@ class node_storage {
   [[nodiscard]] const memory_budget& memory() const { return options_.memory; }
   [[nodiscard]] const change_budget& changes() const { return *changes_; }
   [[nodiscard]] const std::shared_ptr<storage_status>& status() const { return status_; }
+  [[nodiscard]] archive_positions& archived() const { return *archived_; }
 
  private:
   struct known_replica {
@@ -55,6 +61,9 @@ class node_storage {
       std::make_shared<change_budget>(options_.memory.change_bytes());
   const std::shared_ptr<storage_status> status_ =
       std::make_shared<storage_status>(options_.memory.active_keys());
+  const std::shared_ptr<archive_positions> archived_ = std::make_shared<archive_positions>();
+  /// Each running replica holds a copy of this.
+  const std::shared_ptr<const int> replica_ticket_ = std::make_shared<int>();
   mutable std::mutex mutex_;
   std::map<std::string, known_replica> replicas_;
   std::function<storage_peers()> find_peers_ = [] { return storage_peers{}; };

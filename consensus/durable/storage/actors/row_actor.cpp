@@ -192,6 +192,7 @@ class row_actor final : public system_actor {
   void publish_snapshot() {
     if (!unpublished_ || !pending().is_snapshot_stored() || sender_->holds_log()) return;
     unpublished_->first.retained_bytes = log_bytes_for_peers();
+    unpublished_->first.hold = calls_->context().settings.hold_for_archive();
     calls_->ask_log<log_snapshot_saved>(unpublished_->first, unpublished_->second);
     unpublished_.reset();
   }

@@ -127,9 +127,9 @@ class row_machine final : public disk_machine, public row_access {
     return restore_behind(row_snapshot_mark, service_->begin_restore(), take_own, [] {});
   }
 
-  std::unique_ptr<state_cursor> begin_backup() override {
-    if (pending().last_changed() == slot::none) return service_->begin_backup();
-    return before_rows(frame_state(service_->begin_backup()), frame_rows);
+  std::unique_ptr<state_cursor> begin_backup() override { return with_rows(service_->begin_backup()); }
+  std::unique_ptr<state_cursor> begin_base() override {
+    return understands() ? with_rows(service_->begin_save()) : nullptr;
   }
 
   std::unique_ptr<state_cursor> begin_comparison() override {
@@ -143,6 +143,11 @@ class row_machine final : public disk_machine, public row_access {
 
  private:
   [[nodiscard]] pending_rows& pending() const { return *context_->pending; }
+
+  std::unique_ptr<state_cursor> with_rows(std::unique_ptr<state_cursor> state) {
+    if (pending().last_changed() == slot::none) return state;
+    return before_rows(frame_state(std::move(state)), frame_rows);
+  }
 
   /// Lets the rows of this moment follow the state. Returns null while they are ahead of the replica.
   std::unique_ptr<state_cursor> before_rows(std::unique_ptr<state_cursor> state,

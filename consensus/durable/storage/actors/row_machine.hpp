@@ -23,6 +23,7 @@ struct row_settings {
   std::function<duration()> simulated_delay{};
   /// Returns how large the log may grow for a peer that lags, given the size of the rows.
   std::function<std::uint64_t(std::uint64_t)> retained_log_bytes = [](std::uint64_t) { return 0; };
+  std::function<archive_hold()> hold_for_archive = [] { return archive_hold{}; };
 
   // These serve the repair of damaged rows.
   std::function<storage_peers()> find_peers = [] { return storage_peers{}; };

@@ -35,6 +35,11 @@ stored_view row_port::stored() const {
   return source && source->loss().empty() ? source->stored() : stored_view{};
 }
 
+slot row_port::logged() const {
+  const auto source = rows();
+  return source ? source->logged() : slot::none;
+}
+
 std::optional<database_usage> row_port::usage() const {
   const auto source = rows();
   const auto database = source ? source->stored().database : nullptr;

@@ -24,6 +24,8 @@ class row_port {
   [[nodiscard]] caf::actor disk_actor() const;
   /// Shows what is durable. The result is empty if the replica has ended, or if its rows are damaged.
   [[nodiscard]] stored_view stored() const;
+  /// The replica's log has the chosen values up to this slot, and perhaps others after it.
+  [[nodiscard]] slot logged() const;
   /// Returns nullopt if the replica has no database.
   [[nodiscard]] std::optional<database_usage> usage() const;
 

@@ -66,6 +66,7 @@ class file_log_store final : public log_store {
   slot kept(group_id group) override;
   void erase(group_id group) override;
   void retain(group_id group, std::uint64_t bytes_max) override;
+  void hold_for_archive(group_id group, archive_hold hold) override;
   void begin_purge() override;
   bool continue_purge() override;
   [[nodiscard]] std::string directory() const override;

@@ -26,6 +26,10 @@ namespace bulwark::consensus {
 /// Returns the command that raises the cluster's version.
 [[nodiscard]] bytes finalize_request(std::uint32_t version);
 
+/// Returns the command after which the fencing tokens of names are higher than `floor`. A restored cluster
+/// begins with it.
+[[nodiscard]] bytes token_floor_request(std::uint64_t floor);
+
 /// The payload of a read of a group_machine: does this token hold the name? Answered as holds_in() says.
 [[nodiscard]] bytes holds_question(const std::string& name, std::uint64_t token);
 /// The answer to holds_question(); none if it is none.

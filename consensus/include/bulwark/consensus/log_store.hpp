@@ -77,6 +77,12 @@ class snapshot_writer {
   [[nodiscard]] virtual snapshot_id id() const = 0;
 };
 
+/// Asks a log to keep the slots after `archived` for as long as it has at most `bytes_max`.
+struct archive_hold {
+  slot archived{};
+  std::uint64_t bytes_max = 0;
+};
+
 /// Keeps the records of Paxos groups durably. Not thread-safe: one log_store_actor owns it.
 class log_store {
  public:
@@ -129,6 +135,9 @@ class log_store {
   /// Own snapshots no longer truncate the group's log while it has at most this size, so that a peer can
   /// still catch up from it. A store may ignore this.
   virtual void retain(group_id /*group*/, std::uint64_t /*bytes_max*/) {}
+
+  /// Own snapshots truncate the group's log only as far as the hold allows. A store may ignore this.
+  virtual void hold_for_archive(group_id /*group*/, archive_hold /*hold*/) {}
 
   /// A purge removes the last traces of all slots up to kept() from the store's files. Call continue_purge()
   /// until it returns true; other calls may come in between. Both throw log_failure as append() does.

@@ -78,6 +78,7 @@ struct log_finish_snapshot {
   bool installed = false;
   std::uint64_t incarnation = 0;
   std::uint64_t retained_bytes = 0;  ///< See log_store::retain().
+  archive_hold hold{};
 };
 struct log_snapshot_saved {
   bool saved = true;        ///< false: it was given up

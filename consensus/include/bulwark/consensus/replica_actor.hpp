@@ -84,6 +84,8 @@ struct get_state {
   /// state_machine::begin_backup(). Empty: only the hash is wanted, of all of it.
   std::function<std::shared_ptr<snapshot_writer>(slot at)> write_to = {};
   bool write_in_own_thread = true;  ///< it blocks; false in virtual time
+  /// Also writes what concerns only this cluster, so that the log after the slot can be replayed.
+  bool is_base = false;
 };
 struct replica_state {
   slot at{};

@@ -58,6 +58,8 @@ class membership_group {
   /// The same from and to bytes; what is no command is answered with `malformed`.
   std::string apply(std::string_view bytes, group_changes& changes);
 
+  void raise_tokens(std::uint64_t floor) noexcept { names_.raise_tokens(floor); }
+
   [[nodiscard]] const membership& nodes() const noexcept { return nodes_; }
   [[nodiscard]] const registry& names() const noexcept { return names_; }
   [[nodiscard]] const placement& children() const noexcept { return children_; }

@@ -37,8 +37,15 @@ struct enrolled_node {
   friend bool operator==(const enrolled_node&, const enrolled_node&) = default;
 };
 
-/// Each right includes those before it.
-enum class right : std::uint8_t { none, read, operate, node };
+/// Each of the first four rights includes those before it. The last two lie between `read` and `operate`, and
+/// neither includes the other.
+enum class right : std::uint8_t { none, read, operate, node, backup, manage };
+
+[[nodiscard]] constexpr bool includes(right held, right needed) {
+  if (held == needed || needed == right::none) return true;
+  if (needed == right::read) return held != right::none;
+  return held == right::node || (held == right::operate && needed != right::node);
+}
 
 struct person {
   std::string key{};

@@ -127,6 +127,9 @@ class registry {
   [[nodiscard]] std::size_t size() const noexcept { return held_.size(); }
   [[nodiscard]] const std::map<std::string, name_entry>& all() const noexcept { return held_; }
   [[nodiscard]] std::uint64_t revision() const noexcept { return revision_; }
+  [[nodiscard]] std::uint64_t last_token() const noexcept { return last_token_; }
+  /// Makes all further tokens higher than this.
+  void raise_tokens(std::uint64_t floor) noexcept { last_token_ = floor > last_token_ ? floor : last_token_; }
 
   /// The whole state: equal states give equal bytes. The first byte is the version of the format.
   [[nodiscard]] std::string save() const;

@@ -139,6 +139,9 @@ class machine final : public consensus::state_machine {
   /// Works like import_rdb(), but leaves out what the store cannot hold, and reports it.
   [[nodiscard]] import_report import_supported(const std::function<std::string()>& next_piece);
 
+  /// Makes all further revisions higher than this. It must not be used on the machine of a replica.
+  void raise_revision(std::uint64_t floor) { state_.keys.raise_revision(floor); }
+
   [[nodiscard]] machine_totals totals() const;
 
   /// Equal on replicas that applied the same batches; of the keys, not of the sessions.

@@ -65,6 +65,8 @@ struct collection_edit {
   std::int64_t last = 0;  ///< This counts even an element that the handler has erased again.
   /// This replaces `count_max` and `age_max_ms`.
   std::optional<std::pair<std::uint64_t, std::int64_t>> retention{};
+  /// Has the original times of elements that come from a backup.
+  std::map<std::int64_t, std::int64_t> stored_ms{};
 };
 
 }  // namespace bulwark::consensus::keys
