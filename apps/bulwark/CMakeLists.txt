@@ -12,7 +12,7 @@ set(internals $<BUILD_INTERFACE:bulwark_platform_internals> bulwark::cluster CAF
 # Assembles a node and a program around any primary service. Applications link one of the three libraries below.
 bulwark_library(assembly COLD
   DEPENDS bulwark::parts bulwark::platform
-  PRIVATE_DEPENDS ${internals}
+  PRIVATE_DEPENDS ${internals} bulwark::backups
   HEADERS include/bulwark/parts.hpp include/bulwark/program.hpp
   SOURCES src/isolation.cpp src/node_tree.cpp src/program.cpp src/run_node.cpp
   PCH <caf/all.hpp>)

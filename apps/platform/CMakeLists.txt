@@ -3,6 +3,7 @@
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
 find_package(BulwarkCctz REQUIRED)
 find_package(BulwarkRocksDB REQUIRED)
+find_package(BulwarkZstd REQUIRED)
 find_package(CAF REQUIRED COMPONENTS core io)
 find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
@@ -43,6 +44,7 @@ bulwark_library(os COLD
     os/child_process.cpp
     os/directory.cpp
     os/directory_lock.cpp
+    os/forked_task.cpp
     os/launcher_link.cpp
     os/line_queue.cpp
     os/log_file.cpp
@@ -53,7 +55,8 @@ bulwark_library(os COLD
     os/program_name.cpp
     os/table.cpp
     os/terminal.cpp
-    os/whole_file.cpp)
+    os/whole_file.cpp
+    os/work_folder.cpp)
 
 # The TLS client is a unit of its own, so that a program without a server pulls in no actor code.
 bulwark_library(net
@@ -117,7 +120,10 @@ bulwark_library(cluster COLD
     admin/partition_view.cpp
     admin/rebuild_plan.cpp
     admin/state_transfer.cpp
+    admin/backup_file.cpp
     admin/backup_source.cpp
+    admin/backup_view.cpp
+    admin/restore_request.cpp
     admin/storage_view.cpp
     admin/tree_view.cpp
     launcher/certificate_renewal.cpp
@@ -191,7 +197,7 @@ bulwark_library(command_line DEPENDS bulwark::cluster)
 
 # The components of a node. apps/bulwark assembles them.
 bulwark_library(platform COLD
-  UNITY_GROUPS "^node/"
+  UNITY_GROUPS "^node/" "audit/|root_requests"
   DEPENDS bulwark::certificates bulwark::durable bulwark::supervision
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::rocks_engine CAF::io spdlog::spdlog tomlplusplus::tomlplusplus
   PCH <caf/all.hpp>
@@ -206,6 +212,9 @@ bulwark_library(platform COLD
     node/application.cpp
     node/application_metrics.cpp
     node/architecture.cpp
+    node/audit/audit_actor.cpp
+    node/audit/audit_entry.cpp
+    node/audit/audit_machine.cpp
     node/branch_options.cpp
     node/crash_history.cpp
     node/memory_limits.cpp
@@ -227,6 +236,7 @@ bulwark_library(platform COLD
     node/process_end.cpp
     node/request_reports.cpp
     node/resource_watch.cpp
+    node/root_requests.cpp
     node/state_operations.cpp
     node/status_json.cpp
     node/storage_operations.cpp
@@ -346,6 +356,39 @@ bulwark_library(parts
     parts/workflow_json.cpp
     parts/workflow_routes.cpp)
 
+# Continuous backups, and their commands. backups/README.md explains them.
+bulwark_library(backups COLD
+  UNITY_GROUPS "/store/" "/archive/" "/commands/"
+  PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::parts bulwark::placement bulwark::platform bulwark::rocks_engine OpenSSL::SSL OpenSSL::Crypto
+    spdlog::spdlog ${BULWARK_ZSTD_LIBRARY}
+  PCH <caf/all.hpp>
+  SOURCES
+    backups/archive/archive_format.cpp
+    backups/archive/archive_reader.cpp
+    backups/archive/archive_survey.cpp
+    backups/archive/archive_writer.cpp
+    backups/archive/base_upload.cpp
+    backups/archive/extraction.cpp
+    backups/archive/log_shipper.cpp
+    backups/archive/sealed_store.cpp
+    backups/commands/archive_actions.cpp
+    backups/commands/audit_command.cpp
+    backups/commands/backup_settings_actions.cpp
+    backups/commands/backups_command.cpp
+    backups/commands/key_restore.cpp
+    backups/commands/opened_archive.cpp
+    backups/node/archiver.cpp
+    backups/node/backup_operations.cpp
+    backups/node/backup_state.cpp
+    backups/node/node_backups.cpp
+    backups/node/writer_thread.cpp
+    backups/store/directory_store.cpp
+    backups/store/s3_credentials.cpp
+    backups/store/s3_signature.cpp
+    backups/store/s3_store.cpp
+    backups/store/secret_file.cpp)
+target_include_directories(bulwark_backups SYSTEM PRIVATE "${BULWARK_ZSTD_HEADERS}")
+
 set(web_folder "${CMAKE_CURRENT_SOURCE_DIR}/dashboard/web/src")
 set(embedded "${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp")
 file(GLOB web_files CONFIGURE_DEPENDS "${web_folder}/*")
@@ -355,7 +398,9 @@ add_custom_command(OUTPUT "${embedded}"
 set_source_files_properties("${embedded}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_sources(bulwark_platform PRIVATE "${embedded}")
 
-target_include_directories(bulwark_parts PRIVATE "${PROJECT_SOURCE_DIR}/consensus" "${PROJECT_SOURCE_DIR}/consensus/durable")  # For stored responses.
+foreach(target IN ITEMS bulwark_backups bulwark_parts)  # They use private parts of the tables.
+  target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/consensus" "${PROJECT_SOURCE_DIR}/consensus/durable")
+endforeach()
 foreach(target IN ITEMS bulwark_cluster bulwark_platform)
   target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")  # Both open the rows on disk.
   target_compile_definitions(${target} PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")

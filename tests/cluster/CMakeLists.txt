@@ -2,6 +2,7 @@
 # Tests with real processes on loopback. Each has ports or network namespaces of its own, so they run in parallel.
 find_package(nlohmann_json 3.11 REQUIRED)
 set(BULWARK_PROGRAMS_AS_TESTS ON)
+add_subdirectory(backups)
 add_subdirectory(disks)
 add_subdirectory(launcher)
 add_subdirectory(clients)

@@ -2,7 +2,9 @@
 // Goal: the dashboard shows faults and recoveries, makes changes only after confirmation, escapes text, and is accessible.
 // Method: Chromium on real nodes; axe-core in both themes and widths; a mock of a cluster that is too large for a test machine.
 import assert from 'node:assert/strict';
-import {readFileSync} from 'node:fs';
+import {mkdtempSync, readFileSync, renameSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
 import {after, test} from 'node:test';
 import {crowd} from './crowd.mjs';
 import {faults} from './faults.mjs';
@@ -297,10 +299,16 @@ test('the map of partitions follows a failure and its repair', async t => {
   await assertAccessible(page);
 });
 
-test('keys on disk show the files and the budget of each node', async t => {
+test('keys on disk show the files and the budget of each node, and backups their lag and their failure', async t => {
   const cluster = await clusterFor(t, 'bulwark-notes', 1, base => ['--lines-base-port', base + 110, '--keys-on-disk', '--storage-memory-mib', 32]);
   const page = await pageFor(t, await cluster.run('page'));
   await page.shows('#storage', /Cache hits.*n1.*32 MiB/);
+  const folder = mkdtempSync(join(tmpdir(), 'bulwark-backups-'));
+  t.after(() => rmSync(folder, {recursive: true}));
+  await cluster.run('backups', 'on', join(folder, '<archive>'), '--key-file', join(folder, 'key'), '--interval', '1s');
+  await page.shows('#backups', /<archive>.*Newest restore point.*ago.*Newest verified point\s*None yet/);
+  renameSync(join(folder, '<archive>'), join(folder, 'unmounted'));
+  await page.shows('#backups', /Error.*there is no directory/);
   await press(page, 'Pause');
   await assertAccessible(page);
 });

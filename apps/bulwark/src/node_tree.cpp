@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "backups/node/backup_operations.hpp"
+#include "backups/node/node_backups.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/peer_directory.hpp"
@@ -28,6 +30,8 @@
 #include "enrollment/enrollment_context.hpp"
 #include "enrollment/registry_machine.hpp"
 #include "net/slow_port.hpp"
+#include "node/audit/audit_actor.hpp"
+#include "node/audit/audit_machine.hpp"
 #include "node/branch_options.hpp"
 #include "node/control.hpp"
 #include "node/drain_times.hpp"
@@ -77,9 +81,11 @@ struct node_tree::impl {
     settings.tls = parts.tls;
     if (parts.primary->store.has_store) settings.roles.insert(settings.roles.begin(), "kv");
     settings.machine = [this] {
-      return with_registry(primary->make_machine(), [own = parts.own](const enrolment::node_registry& known) {
-        if (own) own->apply(known);
-      });
+      // backups::with_platform_machines() has the same layers.
+      return with_registry(with_audit_log(continuous_backups.extend(primary->make_machine())),
+                           [own = parts.own](const enrolment::node_registry& known) {
+                             if (own) own->apply(known);
+                           });
     };
     if (parts.own) {
       settings.peers = parts.own->peers();
@@ -96,6 +102,7 @@ struct node_tree::impl {
             "at most 11 roles",
             role);
     }
+    settings.on_group = [](const membership_group&) { backups::node_backups::on_group_known(); };
     settings.lookout = collector;
     settings.serves_at = [this] { return primary->announced_address(); };
     settings.on_serves_at = [this](std::uint32_t peer, const std::string& address) {
@@ -110,14 +117,21 @@ struct node_tree::impl {
     operations->add(page_token_operations(parts.data->path()));
     operations->add(dashboard_operations([this] { end(false); }));
     operations->add(part_operations());
+    operations->add(audit_operations());
+    operations->add(backups::backup_operations());
     if (parts.own) operations->add(enrollment_operations(enrollment(self)));
   }
 
   enrollment_context enrollment(const std::shared_ptr<impl>& self) const {
-    return {parts.own,        &branches,
-            parts.facts,      [self](bool restarts) { self->end(restarts); },
-            primary,          parts.primary->store,
-            operations.get(), &partitions};
+    return {parts.own,
+            &branches,
+            parts.facts,
+            [self](bool restarts) { self->end(restarts); },
+            primary,
+            parts.primary->store,
+            operations.get(),
+            &partitions,
+            audit};
   }
 
   control_options control_settings(const std::weak_ptr<impl>& weak) {
@@ -144,7 +158,17 @@ struct node_tree::impl {
     settings.drain = parts.drain;
     settings.finalize_upgrade = [this] { return branches.finalize_upgrade(); };
     settings.has_chosen_voters = [this] { return has_chosen_voters(); };
+    settings.audit = audit;
+    settings.add_backups = [this](nlohmann::json& status, bool is_brief) {
+      continuous_backups.add_status(status, is_brief);
+    };
     return settings;
+  }
+
+  child audit_branch() const {
+    return member_child("audit", audit, [this](caf::actor_system& sys, const caf::actor&) {
+      return spawn_audit(sys, branches.replica(), parts.data->path(), parts.facts->id);
+    });
   }
 
   child control_branch(const std::weak_ptr<impl>& weak) {
@@ -210,6 +234,8 @@ struct node_tree::impl {
   const std::shared_ptr<std::atomic<std::size_t>> open_asks = std::make_shared<std::atomic<std::size_t>>(0);
   const caf::actor control = make_stable_ref(system, {.name = "control", .hold_max = 256});
   const caf::actor collector = make_stable_ref(system, {.name = "collector", .hold_max = 256});
+  const caf::actor audit = make_stable_ref(system, {.name = "audit", .hold_max = 256});
+  const backups::node_backups continuous_backups{system};
   consensus::node_partitions partitions;
   consensus::node_branches branches;
   const std::shared_ptr<primary_service> primary;
@@ -228,6 +254,8 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
                           consensus::told_to(node.branches.status(), node.parts.sink));
   root.children.push_back(node.partitions.attach(node.branches));
+  root.children.push_back(node.continuous_backups.attach(node.branches, node.parts.app->states));
+  root.children.push_back(node.audit_branch());
   root.children.push_back(node.control_branch(weak_node));
   root.children.push_back(node.collector_branch(weak_node));
   if (const auto& options = *node.parts.options; options.monitor) {

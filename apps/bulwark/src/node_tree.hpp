@@ -38,6 +38,7 @@ struct node_parts {
 /// root (one_for_one)
 /// ├─ links, heartbeats, consensus, ...   see consensus::node_branches
 /// ├─ partitions                          see consensus::node_partitions
+/// ├─ archiver, audit                     continuous backups, and the audit log
 /// ├─ control                             the control socket
 /// ├─ collector                           collects the cluster's status for the dashboard
 /// ├─ reconciler, discovery               if other machines may join it, see enrollment_context.hpp

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "backups/commands/program_backups.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/cluster/checked_output.hpp"
 #include "bulwark/cluster/failure.hpp"
@@ -120,7 +121,7 @@ application patient(application app) {
 
 /// Adds commands such as `keys` and `states` and their options, unless the application has its own of those
 /// names.
-application with_administration(application app) {
+application with_administration(application app, const cluster::store_support& store) {
   const auto declared = with_parts_taken_in(app);
   std::vector parts{reminder_admin(declared.states), key_admin(declared.states),
                     outbox_admin(declared.states)};
@@ -135,6 +136,11 @@ application with_administration(application app) {
   }
   commands.push_back(
       {"states", "List or delete replicated data that this program no longer uses", run_states_command});
+  const backups::program_data program{store, declared.states};
+  commands.push_back({"backups", "Manage continuous backups, verify them, or restore single keys",
+                      std::bind_front(backups::run_backups_command, program)});
+  commands.push_back({"audit", "List or export the administrative changes",
+                      std::bind_front(backups::run_audit_command, program)});
   app = with_parts_taken_in(std::move(app));
   for (auto& command : commands)
     if (std::ranges::count(app.commands, command.name, &program_command::name) == 0)
@@ -172,7 +178,7 @@ void fill_closed_descriptors(bool is_node) {
 
 int node::run_program_with(const primary_service_factory& primary, int argc, char** argv,
                            const application& given) {
-  const auto app = with_administration(with_isolation(given));
+  const auto app = with_administration(with_isolation(given), primary.store);
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
   const bool is_own = std::ranges::count(app.commands, command, &program_command::name) > 0;
@@ -198,7 +204,8 @@ int node::run_program_with(const primary_service_factory& primary, int argc, cha
   for (const std::string name : {"node", "create", "join"})
     if (std::ranges::count(app.commands, name, &program_command::name) == 0)
       helps[name] = [&app, has_store, name] { return node_help(app, has_store, name); };
-  return run_command_line(primary.store, argc, argv, read_line, others, std::move(helps));
+  return run_command_line(backups::with_archives({primary.store, app.states}), argc, argv, read_line, others,
+                          std::move(helps));
 }
 
 }  // namespace bulwark

@@ -99,6 +99,11 @@ int run_program_without_store(int argc, char** argv, const application& app) {
   primary.make = [](const node::primary_service_context&) { return std::make_shared<no_store_service>(); };
   primary.store.has_store = false;
   primary.store.make_machine = [] { return std::make_unique<unused_store>([] {}); };
+  primary.store.make_replay_machine = [](const std::shared_ptr<consensus::member_board>&) {
+    return std::make_unique<unused_store>([] {
+      throw std::runtime_error{"the archive has key-value data, but this program is built without the store"};
+    });
+  };
   return node::run_program_with(primary, argc, argv, app);
 }
 

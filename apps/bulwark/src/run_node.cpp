@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "backups/commands/program_backups.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
@@ -287,7 +288,7 @@ class node_run {
 };
 
 int run(const node::primary_service_factory& primary, node::node_options options, const application& app) {
-  auto file = node::enrol(options, primary.store, [] {
+  auto file = node::enrol(options, backups::with_archives({primary.store, app.states}), [] {
     // A signal ends the process as long as it is not blocked, unless that is the first of a container.
     const auto stops = block_signals();
     return !is_stop(await_signal(stops, clock::now() + 500ms));

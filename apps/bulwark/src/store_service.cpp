@@ -12,7 +12,9 @@
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/group_member.hpp"
+#include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/front.hpp"
+#include "bulwark/kv/lua_engine.hpp"
 #include "bulwark/node/run_node.hpp"
 #include "enrollment/client_tls.hpp"
 #include "enrollment/local_registry.hpp"
@@ -181,8 +183,23 @@ class store_service final : public primary_service {
 }  // namespace
 
 primary_service_factory store_service_factory() {
+  auto store = cluster::key_value_store();
+  store.make_replay_machine = [](const std::shared_ptr<consensus::member_board>& members) {
+    kv::machine_surroundings surroundings;
+    surroundings.scripts = kv::make_lua_engine();
+    surroundings.obstacle = extension_blocker(members, extended_store_role);
+    surroundings.rules = rules_of_members(members);
+    surroundings.obstacle_to_types = extension_blocker(members, typed_store_role);
+    return std::make_unique<kv::machine>(kv::machine::observer{}, std::move(surroundings));
+  };
+  store.raise_revision = [](consensus::state_machine& machine,
+                            const std::function<std::uint64_t(std::uint64_t)>& raised) {
+    // A program without the store can open the data only while the store has never been written.
+    if (auto& keys = static_cast<kv::machine&>(machine); keys.totals().revision > 0)
+      keys.raise_revision(raised(keys.totals().revision));
+  };
   return {[](const primary_service_context& node) { return std::make_shared<store_service>(node); },
-          cluster::key_value_store()};
+          std::move(store)};
 }
 
 }  // namespace bulwark::node

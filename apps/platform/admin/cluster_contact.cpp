@@ -249,12 +249,14 @@ failure nobody_answers(const cluster_directory& directory) {
           advice_to_start(has_launcher(directory))};
 }
 
-std::string user_name() {
+std::string user_name() { return user_name(::getuid()); }
+
+std::string user_name(std::uint32_t id) {
   passwd entry{};
   passwd* found = nullptr;
   std::array<char, 4096> buffer{};
-  ::getpwuid_r(::getuid(), &entry, buffer.data(), buffer.size(), &found);
-  return found ? found->pw_name : std::to_string(::getuid());
+  ::getpwuid_r(id, &entry, buffer.data(), buffer.size(), &found);
+  return found ? found->pw_name : std::to_string(id);
 }
 
 std::string page_at(const std::string& monitor) {

@@ -82,6 +82,7 @@ class cluster_contact {
 
 /// Returns the login name of the current user, which distinguishes users who share a node's certificate.
 [[nodiscard]] std::string user_name();
+[[nodiscard]] std::string user_name(std::uint32_t id);
 
 /// Returns the dashboard's URL on a node's own machine. `monitor` is the address from the node's status.
 [[nodiscard]] std::string page_at(const std::string& monitor);

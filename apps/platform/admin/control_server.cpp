@@ -4,9 +4,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <sys/socket.h>
 #include <boost/asio/read_until.hpp>
 #include <boost/asio/write.hpp>
 #include <cerrno>
+#include <fstream>
 #include <istream>
 #include <system_error>
 #include <utility>
@@ -15,6 +17,20 @@ namespace bulwark::cluster {
 
 namespace asio = boost::asio;
 using boost::system::error_code;
+
+namespace {
+
+std::uint32_t user_at_other_end(int socket) {
+  constexpr std::uint32_t no_user = 0xffff'ffff;
+  ucred peer{0, no_user, 0};
+  socklen_t size = sizeof peer;
+  ::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &size);
+  std::uint32_t login = no_user;
+  if (!(std::ifstream{"/proc/" + std::to_string(peer.pid) + "/loginuid"} >> login)) return peer.uid;
+  return login == no_user ? peer.uid : login;
+}
+
+}  // namespace
 
 class control_server::session : public std::enable_shared_from_this<session> {
  public:
@@ -93,8 +109,14 @@ void control_server::accept() {
   acceptor_.async_accept([this](error_code error, local_stream::socket socket) {
     if (error == asio::error::operation_aborted) return;  // `this` may be gone
     if (error) return accept_later();
+    const auto serve_user = [serve = serve_, current = requesting_user_,
+                             user = user_at_other_end(socket.native_handle())](const std::string& request,
+                                                                               reply respond) {
+      *current = user;
+      serve(request, std::move(respond));
+    };
     if (*sessions_ < sessions_max)
-      std::make_shared<session>(io_, std::move(socket), serve_, sessions_)->receive();
+      std::make_shared<session>(io_, std::move(socket), serve_user, sessions_)->receive();
     accept();
   });
 }

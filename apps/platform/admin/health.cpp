@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <map>
 
+#include "admin/backup_view.hpp"
 #include "admin/partition_view.hpp"
 #include "admin/storage_view.hpp"
 #include "advice.hpp"
@@ -265,7 +266,7 @@ std::string status_text(const cluster_view& view, const verdict& judged, bool co
   }
   for (const auto& note : judged.notes) text += "  " + tinted("~", tint::warn, colour) + " " + note + "\n";
   return text + "\n" + ps_table(view, colour) + "\n" + peers_table(view, colour) +
-         storage_table(view, colour);
+         storage_table(view, colour) + backup_summary(backups_in(view));
 }
 
 std::string status_json(const cluster_view& view, const verdict& judged) {
@@ -287,6 +288,7 @@ std::string status_json(const cluster_view& view, const verdict& judged) {
   if (const auto partitions = partitions_in(view); partitions.count > 0)
     out["partitions"] = nlohmann::json(partitions);
   if (const auto storage = storage_in(view); !storage.empty()) out["storage"] = nlohmann::json(storage);
+  if (const auto backups = backups_in(view); !backups.is_null()) out["backups"] = backups;
   auto& nodes = out["nodes"] = nlohmann::ordered_json::array();
   for (const auto& node : view.nodes) {
     auto entry = node_json(node);

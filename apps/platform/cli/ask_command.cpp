@@ -12,6 +12,7 @@
 
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
+#include "bulwark/actors/certificates.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/plain_text.hpp"
@@ -75,7 +76,8 @@ std::string ask_service(const common_options& common, const std::string& service
     if (node.empty() || entry.id == node) nodes.push_back(entry.id);
   prefer_responsive_node(directory, nodes, common.timeout);
   const auto timeout = std::max<std::chrono::milliseconds>(common.timeout, service_reply_timeout);
-  const auto request = compact({{"do", "ask"}, {"service", service}, {"text", text}});
+  static const auto run = draw_secret().substr(0, 16);  // The audit log groups the requests of one command.
+  const auto request = compact({{"do", "ask"}, {"service", service}, {"text", text}, {"run", run}});
   const auto deadline = std::chrono::steady_clock::now() + name_lookup_timeout;
   auto response = ask_in_turn(directory, nodes, request, timeout);
   while (is_safe_to_retry(response) && std::chrono::steady_clock::now() < deadline) {

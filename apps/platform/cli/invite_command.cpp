@@ -19,14 +19,17 @@ exit_code run_invite(const common_options& common, const invite_options& options
     return print_result(common, {{"revoked", options.revoke}}, options.revoke + " no longer has access");
   }
   const auto secret = draw_secret();
+  const std::string basic_role = options.may_operate ? "operate" : "read";
   const auto response = contact->require(
       {}, {{"do", "invite"},
            {"token", fingerprint_of(secret)},
            {"person", options.person},
-           {"may", options.may_operate ? "operate" : "read"},
+           {"may", options.role.empty() ? basic_role : options.role},
            {"uses", options.uses},
            {"seconds", options.seconds},
            {"replaces", options.replaces.empty() ? 0 : require_node_number(options.replaces)}});
+  if (!options.role.empty() && response.value("may", "") != options.role)
+    throw failure(exit_code::unhealthy, "the node runs an earlier release, which does not have this role");
   const auto token = join_token{response.at("authority"), secret}.text();
   const std::string address = response.at("door");
   const auto command = program_name() + (options.person.empty() ? " join " : " login ") +
@@ -53,9 +56,14 @@ void declare_invite_command(command_registry& commands) {
       command.add_option("--person", options.person, "Invite the user with this name instead of a machine");
   command
       .add_option_function<std::string>(
-          "--may", [&](const std::string& permission) { options.may_operate = permission == "operate"; },
-          "Whether the user may only inspect the cluster or also change it (default read)")
-      ->check(CLI::IsMember({"read", "operate"}))
+          "--may",
+          [&](const std::string& permission) {
+            options.may_operate = permission == "operate";
+            if (permission == "backup" || permission == "manage") options.role = permission;
+          },
+          "The user may inspect the cluster (read, the default), also take backups (backup) or manage jobs, "
+          "workflows and keys (manage), or do everything (operate)")
+      ->check(CLI::IsMember({"read", "backup", "manage", "operate"}))
       ->needs(person);
   command
       .add_option("--replaces", options.replaces, "Retire this node if it is down when the new node is ready")

@@ -50,8 +50,9 @@ exit_code run_login(const common_options& common, const std::string& address, co
   rename_durably(draft, contexts_directory() / name);
   return print_result(common,
                       {{"context", name}, {"person", response.at("person")}, {"may", response.at("may")}},
-                      response.value("person", "") + " may " + response.value("may", "") + ' ' +
-                          identity.cluster + "; its context is " + name);
+                      response.value("person", "") + " may " +
+                          (response.value("may", "") == "backup" ? "back up" : response.value("may", "")) +
+                          ' ' + identity.cluster + "; its context is " + name);
 } catch (const std::invalid_argument& problem) {
   throw failure(exit_code::usage, problem.what());
 }

@@ -2,7 +2,10 @@
 #include "part_command.hpp"
 
 #include <cctype>
+#include <charconv>
 #include <iostream>
+#include <map>
+#include <utility>
 
 #include "bulwark/cluster/table.hpp"
 #include "command_options.hpp"
@@ -70,6 +73,17 @@ void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::strin
     output.add(std::move(cells));
   }
   std::cout << output.render(false);
+}
+
+std::string convert_age(std::string& text) {
+  const std::map<std::string_view, std::int64_t> seconds{{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86'400}};
+  std::uint32_t count = 0;
+  const auto* const end = text.data() + text.size();
+  const auto unit = seconds.find({std::from_chars(std::as_const(text).data(), end, count).ptr, end});
+  if (count == 0 || unit == seconds.end())
+    return "expected a whole number above 0 and one of the units s, m, h and d, such as 90m";
+  text = std::to_string(count * unit->second);
+  return {};
 }
 
 }  // namespace bulwark

@@ -31,4 +31,7 @@ void print_reply(const cluster::common_options& common, const nlohmann::ordered_
 /// Prints a JSON array of objects as a table with one column for each of `fields`.
 void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::string>& fields);
 
+/// Replaces an age such as "90m" with its number of seconds, or returns what is wrong with it.
+std::string convert_age(std::string& text);
+
 }  // namespace bulwark

@@ -60,7 +60,8 @@ std::string trouble_in(const cluster_view& view) {
 std::string problem_of(const node_view& node, bool most_are_restarted) {
   for (const auto& warning : node.warnings) {
     const bool will_pass = warning.about.starts_with("older-program") && !most_are_restarted;
-    if (warning.is_problem && !will_pass) return warning.text;
+    // An archive that fails says nothing about the node, and a restart may be what repairs it.
+    if (warning.is_problem && !will_pass && warning.about != "backups") return warning.text;
   }
   return {};
 }

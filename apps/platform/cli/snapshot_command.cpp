@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <filesystem>
 #include <iostream>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include "admin/backup_file.hpp"
 #include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
 #include "admin/incomplete_import.hpp"
@@ -38,10 +40,19 @@ constexpr auto save_limit = 61min;
 /// The group of the key-value service.
 constexpr consensus::group_id service_group{};
 
-/// Only an intact file is merged.
-consensus::backup_reader checked_reader(consensus::saved_state_reader& saved) {
-  saved.read([](std::string_view) {});
-  return [&saved](const consensus::piece_sink& take) { saved.read(take); };
+/// Every founder gets the same chosen slot after its first snapshot.
+void log_first_commands(consensus::log_store& log, const backup_file& saved) {
+  // A lone command without an origin would count as a change of the voters.
+  constexpr consensus::node_id no_real_node{std::numeric_limits<std::uint32_t>::max()};
+  std::vector<consensus::command> commands;
+  for (const auto& payload : saved.first_commands())
+    commands.push_back({.origin = no_real_node, .payload = payload});
+  if (commands.empty()) return;
+  const auto at = next(saved.id().at);
+  const std::vector<consensus::group_record> records{
+      {service_group, consensus::accepted_entry{at, {}, {std::move(commands)}}},
+      {service_group, consensus::chosen_record{at}}};
+  log.append(records);
 }
 
 struct discarded_rows final : consensus::rows::row_batch {
@@ -63,11 +74,8 @@ void require_state(const cluster_directory& directory, const std::string& node,
 }  // namespace
 
 saved_facts verify_saved(const store_support& store, const std::string& file) try {
-  consensus::saved_state_reader saved{file};
-  if (!store.make_machine) {
-    saved.read([](std::string_view) {});
-    return {saved.id(), std::nullopt};
-  }
+  backup_file saved{file};
+  if (!store.make_machine) return {saved.id(), std::nullopt};
   // The states of an application stand beside the keys, and are kept as they are.
   auto machine = store.make_machine();
   const auto& primary = *machine;
@@ -76,7 +84,7 @@ saved_facts verify_saved(const store_support& store, const std::string& file) tr
   bool fits = true;
   discarded_rows rows;
   const auto load = [&](std::string_view piece) { fits = fits && restorer->take(piece); };
-  consensus::read_merged_backup(checked_reader(saved), load, rows, [] {});
+  consensus::read_merged_backup(saved.reader(), load, rows, [] {});
   if (!fits || !restorer->finish())
     throw failure(exit_code::unhealthy, file + ": the file is intact, but this program cannot load its data",
                   "expected a file that `bulwark snapshot save` wrote, by this release or an older one");
@@ -93,17 +101,18 @@ void begin_with(const std::string& file, const std::filesystem::path& directory,
   std::filesystem::remove_all(data.log_path());  // an earlier attempt's: this cluster never ran
   consensus::file_log_store log{
       {.directory = data.log_path(), .cluster = cluster, .node = id, .background = false}};
-  consensus::saved_state_reader saved{file};
+  backup_file saved{file};
   const auto written = log.begin_snapshot(service_group, saved.id().at);
   const auto place = consensus::rows::root_place(data.log_path(), cluster);
   const consensus::rows::row_location rows{consensus::rows::make_rocks_engine({}), &consensus::system_files(),
                                            place.path, place.owner};
   if (partitions) {
-    consensus::restore_into_partitions(checked_reader(saved), *written, rows, *partitions);
+    consensus::restore_into_partitions(saved.reader(), *written, rows, *partitions);
   } else {
-    consensus::restore_backup(checked_reader(saved), *written, rows);
+    consensus::restore_backup(saved.reader(), *written, rows);
   }
   log.finish_snapshot(service_group, *written, true);
+  log_first_commands(log, saved);
 } catch (const consensus::log_failure& problem) {
   throw failure(exit_code::unhealthy, problem.what());
 }
@@ -180,8 +189,8 @@ exit_code run_snapshot_save_from(const store_support& store, const common_option
 }
 
 exit_code run_snapshot_verify(const store_support& store, const common_options& common,
-                              const std::string& file) {
-  const auto found = verify_saved(store, backup_source{store, file}.file());
+                              const std::string& file, const restore_request* options) {
+  const auto found = verify_saved(store, backup_source{store, file, options}.file());
   if (common.json)
     std::cout << pretty({{"ok", true},
                          {"slot", number(found.id.at)},
@@ -201,6 +210,7 @@ void declare_snapshot_command(command_registry& commands) {
     bool skips_lost = false;
     bool skips_unsupported = false;
     cluster_wish wish;
+    restore_request restore;
   };
   auto& args = commands.make_arguments<arguments>();
   const auto& store = commands.program().store;
@@ -223,22 +233,25 @@ void declare_snapshot_command(command_registry& commands) {
   auto& verify = *group.add_subcommand("verify", "Check a backup file and summarize its contents");
   set_details(verify, "Needs no running cluster. Exits with 1 if the file is damaged.");
   commands.accept_common_options(verify);
-  verify.add_option("FILE", args.file, "Backup file to check")->required();
+  verify.add_option("FILE", args.file, "Backup file or archive to check")->required();
+  add_point_options(verify, args.restore);
   commands.set_action(verify, [&](const common_options& common) {
     warn_about_remote_options(verify);
-    return run_snapshot_verify(with_import_policy(store, args.skips_unsupported), common, args.file);
+    return run_snapshot_verify(with_import_policy(store, args.skips_unsupported), common, args.file,
+                               &args.restore);
   });
 
   auto& restore = commands.add_to(
       group, "restore", "Restore a backup file into a new cluster", [&](const common_options& common) {
         return run_snapshot_restore(with_import_policy(store, args.skips_unsupported), common, args.file,
-                                    args.wish);
+                                    args.wish, &args.restore);
       });
   set_details(
       restore,
       "Prepares a local cluster in --dir, which you then start with `bulwark up`.\n"
       "With --at or --context, replaces the data of a running cluster that no second node has joined yet.");
-  restore.add_option("FILE", args.file, "Backup file to restore")->required();
+  restore.add_option("FILE", args.file, "Backup file or archive to restore")->required();
+  add_restore_options(restore, args.restore);
   add_new_cluster_options(restore, args.wish, store.has_store);
   if (store.import_file)
     for (auto* command : {&verify, &restore})

@@ -21,9 +21,10 @@ exit_code run_snapshot_save(const store_support& store, const common_options& co
 exit_code run_snapshot_save_from(const store_support& store, const common_options& common,
                                  const std::string& file, const std::string& node);
 exit_code run_snapshot_verify(const store_support& store, const common_options& common,
-                              const std::string& file);
+                              const std::string& file, const restore_request* options = nullptr);
 exit_code run_snapshot_restore(const store_support& store, const common_options& common,
-                               const std::string& file, const cluster_wish& wish);
+                               const std::string& file, const cluster_wish& wish,
+                               const restore_request* options = nullptr);
 
 /// Saves a backup as run_snapshot_save() does, but prints nothing.
 void save_backup_quietly(const common_options& common, const std::string& file);

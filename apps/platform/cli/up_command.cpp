@@ -266,20 +266,21 @@ void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bo
 }  // namespace
 
 exit_code run_snapshot_restore(const store_support& store, const common_options& common,
-                               const std::string& file, const cluster_wish& wish) {
+                               const std::string& file, const cluster_wish& wish,
+                               const restore_request* options) {
   if (!common.at.empty() || !common.context.empty() || !common.token_file.empty()) {
     if (wish.nodes || wish.voters || wish.accept_quorum || wish.base_port)
       throw failure(
           exit_code::usage,
           "--nodes, --voters, --accept-quorum and --base-port are for a new cluster on this machine",
           "leave them out");
-    return send_state(store, common, backup_source{store, file}.file());
+    return send_state(store, common, backup_source{store, file, options}.file());
   }
   const auto directory = resolve_directory(common.directory);
   make_directory(directory);
   directory_lock lock(directory);
   const auto config = settle_config(store, directory, wish, file);
-  provide(store, directory, config, backup_source{store, file}.file());
+  provide(store, directory, config, backup_source{store, file, options, directory.root()}.file());
   lock.release();
   const auto where = directory.root().string();
   if (common.json)
@@ -307,7 +308,8 @@ exit_code run_up(const store_support& store, const common_options& common, const
   // Longer than a node takes to end by itself, see run_node().
   launch.policy.stop_deadline = drain_time(launch, options.drain_time) * 3 / 2 + std::chrono::seconds{8};
   require_free_ports(launch.config);
-  provide(store, directory, launch.config, backup_source{store, options.restore}.file(),
+  provide(store, directory, launch.config,
+          backup_source{store, options.restore, options.restore_options, directory.root()}.file(),
           options.node_arguments);
   if (!options.detach) return run_in_foreground(common, std::move(launch), lock);
 
@@ -344,8 +346,12 @@ void declare_up_command(command_registry& commands) {
                    "Use TLS between nodes from now on; certificates are created in DIR/tls");
   command
       .add_option("--restore", options.restore,
-                  "Create the cluster from this backup, or from an RDB file of Redis or Valkey")
-      ->check(CLI::ExistingPath);
+                  "Create the cluster from this backup, archive, or RDB file of Redis or Valkey")
+      ->type_name("PATH")
+      ->check([](std::string path) { return path.starts_with("s3://") ? "" : CLI::ExistingPath(path); });
+  auto& restore = commands.make_arguments<restore_request>();
+  options.restore_options = &restore;
+  add_restore_options(command, restore);
   if (program.store.import_file)
     command.add_flag(skip_unsupported_flag, skips_unsupported, skip_unsupported_help)->needs("--restore");
   add_forwarded_options(command, options.node_arguments, program.store.has_store);

@@ -38,18 +38,6 @@ struct workflow_arguments {
   }
 };
 
-/// Replaces an age with its number of seconds, or returns what is wrong with it.
-std::string convert_age(std::string& text) {
-  const std::map<std::string_view, std::int64_t> seconds{{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86'400}};
-  std::uint32_t count = 0;
-  const auto* const end = text.data() + text.size();
-  const auto unit = seconds.find({std::from_chars(std::as_const(text).data(), end, count).ptr, end});
-  if (count == 0 || unit == seconds.end())
-    return "expected a whole number above 0 and one of the units s, m, h and d, such as 90m";
-  text = std::to_string(count * unit->second);
-  return {};
-}
-
 void add_workflow_filters(CLI::App& command, workflow_arguments& args) {
   const auto add_age = [&](const std::string& name, std::int64_t& age, const std::string& help) {
     command.add_option(name, age, help)->transform(CLI::Validator{convert_age, ""})->type_name("AGE");

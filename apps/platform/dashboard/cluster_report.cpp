@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "admin/backup_view.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
 #include "admin/partition_view.hpp"
@@ -176,6 +177,7 @@ json cluster_report_json(const control_options& local, const node_hosts& hosts, 
   if (const auto partitions = cluster::partitions_in(view); partitions.count > 0)
     reports["partitions"] = partitions;
   if (const auto storage = cluster::storage_in(view); !storage.empty()) reports["storage"] = storage;
+  if (auto backups = cluster::backups_in(view); !backups.is_null()) reports["backups"] = std::move(backups);
   return reports;
 }
 

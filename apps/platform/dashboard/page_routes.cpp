@@ -129,6 +129,7 @@ web_answer answer_change(const monitor_options& options, const web_request& requ
     if (const auto text = cluster::field<std::string>(body, name)) operation[name] = *text;
   spdlog::info("page: {} at {} asks for {}", one_line(*user), request.peer,
                one_line(cluster::compact(operation).substr(0, 600)));
+  operation["caller"] = *user;
   const auto response = ask_status_collector(options, operation);
   return json_answer(response.value("ok", false) ? 200 : 409, response);
 }

@@ -163,8 +163,7 @@ class status_collector final : public service_actor {
 
   void route_operation(const json& query, const json_callback& respond) {
     const auto* operation = find_operation(query);
-    if (operation && operation->route == dashboard_route::this_node)
-      return execute(*operation, query, respond);
+    if (operation && operation->route == dashboard_route::this_node) return execute(query, respond);
     const auto id = field<std::string>(query, "node").value_or("");
     const auto node = cluster::number_of(id);
     const auto hosts = hosts_by_node();
@@ -173,10 +172,11 @@ class status_collector final : public service_actor {
       return respond(
           failure("expected " + options_.node.operations->list_names(transport::dashboard) + " in \"do\""));
     if (operation->route == dashboard_route::named_node) return execute_on(node, query, respond);
-    const auto on_reports = [this, operation, id, hosts, respond](const json& reports) {
+    const auto on_reports = [this, operation, id, hosts, respond,
+                             caller = cluster::field_or_null(query, "caller")](const json& reports) {
       try {
         execute_on(executing_node(operation->route, id, hosts, reports),
-                   {{"do", operation->name}, {"to", id}}, respond);
+                   {{"do", operation->name}, {"to", id}, {"caller", caller}}, respond);
       } catch (const cluster::failure& error) {
         respond(failure(error.what()));
       }
@@ -201,9 +201,7 @@ class status_collector final : public service_actor {
     return options_.node.operations->find(field<std::string>(query, "do").value_or(""), transport::dashboard);
   }
 
-  void execute(const admin_operation& operation, const json& query, const json_callback& respond) {
-    if (const auto* handler = std::get_if<direct_handler>(&operation.handler))
-      return respond((*handler)(query));
+  void execute(const json& query, const json_callback& respond) {
     ask_control(query, dashboard_operation_timeout, respond, transport::dashboard);
   }
 
@@ -221,7 +219,7 @@ class status_collector final : public service_actor {
   void serve(const json& query, const json_callback& respond) {
     if (const auto* operation = find_operation(query);
         operation && operation->route != dashboard_route::this_node)
-      return execute(*operation, query, respond);
+      return execute(query, respond);
     if (field<std::string>(query, "do") == "query") return serve_query(query, respond);
     if (field<std::string>(query, "do") != "glance")
       return respond(failure("this node does not support the requested operation"));
@@ -332,9 +330,9 @@ class status_collector final : public service_actor {
 }  // namespace
 
 std::vector<admin_operation> dashboard_operations(std::function<void()> stop) {
-  const auto drain = [stop = std::move(stop)](const json&) -> json {
+  const auto drain = [stop = std::move(stop)](control_actor&, operation_call& call) {
+    call.reply({{"ok", true}});
     stop();
-    return {{"ok", true}};
   };
   return {
       {"drain", enrolment::right::operate, transport::dashboard, drain,

@@ -8,6 +8,7 @@
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "bulwark/cluster/control_client.hpp"
+#include "node/audit/audit_actor.hpp"
 #include "node/group_json.hpp"
 
 namespace bulwark::node {
@@ -89,7 +90,8 @@ std::string describe_fields(const json& request, std::initializer_list<const cha
   return text;
 }
 
-/// Writes the audit log line. It omits tokens, message texts and the individual chunks of a backup transfer.
+/// Writes a line to the text log. It omits tokens, message texts and the individual chunks of a backup
+/// transfer.
 void log_change(const admin_caller& caller, const json& request) {
   if (request.contains("offset")) return;
   auto arguments = describe_fields(
@@ -101,13 +103,44 @@ void log_change(const admin_caller& caller, const json& request) {
   spdlog::info("admin: {} asks for {}{}", caller.name, request.value("do", ""), arguments);
 }
 
+/// `keys export` begins with this question. Only its exact text counts, so no parser can read it otherwise.
+bool only_describes_keys(const json& request) {
+  const auto text = cluster::field<std::string>(request, "text").value_or("");
+  const auto service = cluster::field<std::string>(read_shallow(text), "service").value_or("");
+  return request.at("service") == key_admin_name &&
+         text == cluster::compact({{"action", "describe"}, {"service", service}});
+}
+
+bool is_allowed(right held, const admin_operation& operation, const json& request) {
+  if (operation.name != "ask" ||
+      !is_admin_service(cluster::field<std::string>(request, "service").value_or("")))
+    return includes(held, operation.permission);
+  return includes(held, right::manage) || (held == right::backup && only_describes_keys(request));
+}
+
+std::string describe_right(right held) {
+  if (held == right::backup) return "read and take backups";
+  if (held == right::manage) return "read, and manage jobs, workflows and keys";
+  return name_of_right(held);
+}
+
+void record_admission(const enrollment_context& context, json request, const json& response) {
+  const bool is_node = request.at("do") == "join";
+  request["caller"] = is_node ? cluster::name_of_node(response.at("id")) : response.value("person", "");
+  const admin_operation admission{request.at("do"), right::operate, transport::admin_port, {}};
+  if (const auto entry = describe_change(admission, request, transport::admin_port))
+    caf::anon_send(context.audit, entry->answered_by({{"ok", true}}));
+}
+
 json handle_envelope(const enrollment_context& context, const cluster::tls_connection& connection,
                      const json& envelope) {
   auto request = envelope.value("ask", json::object());
   const auto verb = request.value("do", "");
   if (verb == "join" || verb == "login") {
-    const auto response = admit(context, request, envelope.value("token", ""), connection.peer().key);
-    return response.is_null() ? deny_access(connection, "a token that is not valid") : response;
+    auto response = admit(context, request, envelope.value("token", ""), connection.peer().key);
+    if (response.is_null()) return deny_access(connection, "a token that is not valid");
+    if (response.value("ok", false)) record_admission(context, request, response);
+    return response;
   }
   auto caller = authenticate(context, connection, envelope);
   if (caller.permission == right::none && catch_up(context)) {
@@ -127,16 +160,21 @@ json handle_envelope(const enrollment_context& context, const cluster::tls_conne
   }
   const auto* operation = context.operations->find(verb, transport::admin_port);
   if (!operation) return failure("the admin port of this node does not support the requested operation");
-  if (operation->permission > caller.permission)
-    return failure(caller.name + " may only " + (caller.permission == right::read ? "read" : "operate"));
+  request["caller"] = caller.name;
+  if (!is_allowed(caller.permission, *operation, request)) {
+    if (const auto entry = describe_denial(*operation, request)) caf::anon_send(context.audit, *entry);
+    return failure(caller.name + " may only " + describe_right(caller.permission));
+  }
   const std::chrono::milliseconds timeout{
       std::clamp<std::int64_t>(envelope.value("wait_ms", 15'000), 1, 7'200'000)};
   if (const auto node = envelope.value("node", ""); !node.empty() && node != context.facts->id)
     return forward_to_node(context, cluster::number_of(node), envelope, caller, timeout);
   if (operation->takes_user) request["person"] = caller.name;
-  if (operation->permission == right::operate) log_change(caller, request);
+  if (operation->permission != right::read && operation->permission != right::node)
+    log_change(caller, request);
   if (operation->is_offered_on(transport::socket)) return ask_control_socket(context, request, timeout);
-  return std::get<direct_handler>(operation->handler)(request);
+  return run_audited(context.audit, describe_change(*operation, request, transport::admin_port),
+                     [&] { return std::get<direct_handler>(operation->handler)(request); });
 }
 
 }  // namespace

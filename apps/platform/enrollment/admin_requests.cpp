@@ -106,7 +106,12 @@ json invite(const enrollment_context& context, const json& request) {
     return failure("the key of the CA is needed to admit nodes; expected it at " +
                    ca_key_path(context).string());
   auto permission = right::node;
-  if (!name.empty()) permission = request.at("may") == "operate" ? right::operate : right::read;
+  if (!name.empty()) permission = right::read;
+  for (const auto role : {right::backup, right::manage, right::operate})
+    if (!name.empty() && request.at("may") == name_of_right(role)) permission = role;
+  // An earlier release would take either of these for more than full control.
+  if ((permission == right::backup || permission == right::manage) && !consensus::is_upgrade_finalized())
+    return failure(consensus::unfinalized_text("this role"));
   const auto now_ms = unix_ms();
   const enrolment::invitation invitation{
       now_ms + std::int64_t{request.at("seconds").get<std::uint32_t>()} * 1000, request.at("uses"),
@@ -117,6 +122,7 @@ json invite(const enrollment_context& context, const json& request) {
                                             .terms = invitation,
                                             .now_ms = now_ms}));
   response["authority"] = read_holder(options.tls.authority).key;
+  response["may"] = name_of_right(permission);
   response["door"] = context.facts->admin;
   return response;
 }
@@ -233,6 +239,12 @@ json set_voter_count(const enrollment_context& context, const json& request) {
 
 }  // namespace
 
+const char* name_of_right(right held) {
+  if (held == right::backup) return "backup";
+  if (held == right::manage) return "manage";
+  return held == right::read ? "read" : "operate";
+}
+
 json no_quorum_error() {
   auto response = failure("no quorum: nodes cannot join or leave until a majority of voters is up");
   response["no_quorum"] = true;
@@ -277,8 +289,7 @@ json admit(const enrollment_context& context, const json& request, const std::st
                      {"authority_key", cluster::read_whole(ca_key_path(context)).value()}});
     spdlog::info("admin: n{} joins as {}", verdict->node, admission.at.address);
   } else if (find_user() != known.persons.end()) {
-    response.update({{"person", find_user()->first},
-                     {"may", find_user()->second.may == right::read ? "read" : "operate"}});
+    response.update({{"person", find_user()->first}, {"may", name_of_right(find_user()->second.may)}});
     spdlog::info("admin: {} logs in", find_user()->first);
   }
   return response;
@@ -302,8 +313,8 @@ std::vector<admin_operation> enrollment_operations(const enrollment_context& con
       row("voters", right::operate, set_voter_count),
       row("drain", right::operate, drain_or_restart),
       row("restart", right::operate, drain_or_restart),
-      row("keep_state", right::operate, prepare_backup_download),
-      row("read_state", right::operate, read_backup_chunk),
+      row("keep_state", right::backup, prepare_backup_download),
+      row("read_state", right::backup, read_backup_chunk),
       row("write_state", right::operate, write_backup_chunk),
       row("take_state", right::operate, restore_uploaded_backup),
   };

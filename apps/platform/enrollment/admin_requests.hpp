@@ -25,4 +25,7 @@ namespace bulwark::node {
 /// Brings the local registry up to date, including its invitations. Returns false if there is no quorum.
 bool catch_up(const enrollment_context& context);
 
+/// Returns the word for the right of a user, as `invite --may` takes it.
+[[nodiscard]] const char* name_of_right(enrolment::right held);
+
 }  // namespace bulwark::node

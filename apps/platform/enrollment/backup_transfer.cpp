@@ -50,6 +50,7 @@ json prepare_backup_download(const enrollment_context& context, const json& requ
   const auto name = unix_ms() * 1000 + ++sequence % 1000;
   auto response = ask_control_socket(context,
                                      {{"do", "save_state"},
+                                      {"caller", request.value("caller", "")},
                                       {"file", (folder / std::to_string(name)).string()},
                                       {"rescue", request.value("rescue", false)},
                                       {"skip_lost", request.value("skip_lost", false)}},

@@ -84,8 +84,9 @@ void create_cluster(const node_options& options, const cluster::store_support& s
   if (const auto problem = data_conflict(options.data, {}, {}); !problem.empty())
     throw options_exit{exit_data, problem + ": name another directory with --data"};
   set_aside(options.data, {"tls", "incoming-state"});  // A failed attempt may have left these.
-  if (!options.restore.empty()) {
-    const cluster::backup_source backup{store, options.restore};
+  if (const cluster::backup_source backup{store, options.restore, options.restore_options.get(),
+                                          options.data};
+      !backup.file().empty()) {
     cluster::verify_saved(store, backup.file());
     const auto draft = incoming_state_in(options.data).string() + ".part";
     fs::copy_file(backup.file(), draft, fs::copy_options::overwrite_existing);

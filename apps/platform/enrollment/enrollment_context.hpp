@@ -32,6 +32,7 @@ struct enrollment_context {
   cluster::store_support store;                            ///< It verifies uploaded backups.
   const operation_table* operations = nullptr;             ///< It lives until the process exits.
   const consensus::node_partitions* partitions = nullptr;  ///< It lives until the process exits.
+  caf::actor audit{};
 };
 
 /// Spawns the actor that keeps the links and node.json in sync with the node registry, and announces this

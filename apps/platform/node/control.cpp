@@ -7,6 +7,7 @@
 #include "control_actor.hpp"
 #include "group_json.hpp"
 #include "json_parcel.hpp"
+#include "node/audit/audit_actor.hpp"
 
 namespace bulwark::node {
 
@@ -32,11 +33,12 @@ json ask_another(const std::string& reason) {
 caf::behavior control_actor::make_behavior() {
   // A weak address: the socket must not keep its own actor alive.
   const auto self = caf::actor_cast<caf::actor_addr>(this);
-  const auto pass_on = [self, facts = options_.facts, asks = options_.open_asks,
+  const auto pass_on = [self, facts = options_.facts, asks = options_.open_asks, audit = options_.audit,
                         operations = options_.operations](json request, reply_function reply) {
     if (const auto* operation = operations->find(request["do"].get<std::string>(), transport::socket)) {
       if (const auto* handler = std::get_if<direct_handler>(&operation->handler))
-        return reply((*handler)(request));
+        return reply(run_audited(audit, describe_change(*operation, request, transport::socket),
+                                 [&] { return (*handler)(request); }));
       if (operation->delays_drain) {
         // Counted first: a node that stops says so first, and then looks at the count.
         reply = counted(std::move(reply), asks);
@@ -69,7 +71,18 @@ void control_actor::dispatch(operation_call& call) {
   if (!handler)
     return call.reply(
         failure("\"" + verb + "\" is not understood; expected " + options_.operations->list_names(call.via)));
-  (*handler)(*this, call);
+  const auto entry = call.is_audited ? std::nullopt : describe_change(*operation, call.request, call.via);
+  call.is_audited = true;
+  if (!entry) return (*handler)(*this, call);
+  call.reply = [audit = options_.audit, entry, reply = std::move(call.reply)](json response) {
+    caf::anon_send(audit, entry->answered_by(response));
+    reply(std::move(response));
+  };
+  const auto run = [this, handler, waiting = std::make_shared<operation_call>(std::move(call))] {
+    (*handler)(*this, *waiting);
+  };
+  request(options_.audit, audit_wait, *entry)
+      .then([run](bool) { run(); }, [run](const caf::error&) { run(); });
 }
 
 caf::actor spawn_control(caf::actor_system& system, control_options options) {

@@ -42,6 +42,9 @@ struct control_options {
   std::function<void()> drain;  ///< ends the node as SIGTERM does
   std::function<later<done>()> finalize_upgrade;
   std::function<bool()> has_chosen_voters = [] { return false; };
+  caf::actor audit;  ///< This is a stable reference; see audit/audit_actor.hpp.
+  /// Adds the state of continuous backups to the response to `status`.
+  std::function<void(nlohmann::json& status, bool is_brief)> add_backups = [](nlohmann::json&, bool) {};
 };
 
 /// Returns the rows of the operation table that every node has.

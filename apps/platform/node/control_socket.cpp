@@ -58,6 +58,7 @@ struct control_socket::impl {
     auto request = json::parse(line, nullptr, false);
     if (!request.is_object() || !request.value("do", json{}).is_string())
       return reply(failure("expected one JSON object a line with the field \"do\"").dump());
+    request["local_user"] = server.requesting_user();
     take(std::move(request), owed_reply{loop, std::move(reply)});
   }
 

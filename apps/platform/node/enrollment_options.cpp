@@ -37,7 +37,7 @@ void add_enrollment_options(CLI::App& parser, const std::string& command, node_o
   if (command == "create") {
     parser.description("Creates a cluster and runs its first node in the foreground.");
     parser.add_option("NAME", options.create, "name of the cluster; a random suffix is added")->required();
-    parser.add_option("--restore", options.restore, "backup file to restore into the new cluster");
+    parser.add_option("--restore", options.restore, "backup file or archive to restore into the new cluster");
     parser.add_flag("--client-tls", options.wants_client_tls,
                     "serve remote Redis clients on all nodes, with TLS certificates from the cluster's CA");
   } else if (command == "join") {

@@ -78,6 +78,7 @@ void handle_status(control_actor& self, operation_call& call) {
   auto out = std::make_shared<json>(status_json(self.options()));
   add_partitions(*out, *self.options().partitions);
   add_storage(*out, *self.options().partitions);
+  self.options().add_backups(*out, is_brief);
   if (!is_brief) {
     add_work(*out, self.options());
     (*out)["scheduler"] = to_json(scheduler_stats_of(self.system()));

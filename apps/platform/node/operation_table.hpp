@@ -40,6 +40,7 @@ struct operation_call {
   reply_function reply;    ///< The handler must call this exactly once.
   transport via = transport::socket;
   std::optional<instant> retry_deadline{};  ///< A handler that requeues the call keeps its deadline here.
+  bool is_audited = false;                  ///< The audit log has this call, or the one that it is a part of.
 
   /// Returns a field of the request, or null if it is missing.
   [[nodiscard]] nlohmann::json argument(const char* name) const {
@@ -49,8 +50,8 @@ struct operation_call {
 
 /// Runs in the control actor. It must not block, and may reply after it has returned.
 using actor_handler = std::function<void(control_actor& self, operation_call& call)>;
-/// Runs in the transport's thread and returns the response. It may block and throw, unless the dashboard
-/// offers it.
+/// Runs in the transport's thread and returns the response. It may block and throw. The dashboard cannot
+/// offer it.
 using direct_handler = std::function<nlohmann::json(const nlohmann::json& request)>;
 
 /// One row of the operation table. docs/protocol.md#admin-protocol lists the fields of the requests.

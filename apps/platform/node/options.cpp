@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/node_file.hpp"
+#include "admin/restore_request.hpp"
 #include "bulwark/actors/link.hpp"
 #include "enrollment_options.hpp"
 #include "node/partition_options.hpp"
@@ -253,6 +254,10 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
   add_storage_options(app, options);
 
   const std::string command = argc > 0 ? argv[0] : "";
+  if (command == "create") {
+    options.restore_options = std::make_shared<cluster::restore_request>();
+    cluster::add_restore_options(app, *options.restore_options);
+  }
   const std::vector<std::string> typed{argv + 1, argv + argc};
   auto arguments = arguments_with_files(app, command, typed);
   try {

@@ -20,7 +20,7 @@ void request_admin_change(control_actor& self, nlohmann::json request, const rep
     if (cluster::field<std::uint64_t>(response, "changed") > 0) return reply({{"ok", true}});
     reply(failure(unchanged_error));
   };
-  operation_call change{std::move(request), on_response};
+  operation_call change{.request = std::move(request), .reply = on_response, .is_audited = true};
   self.dispatch(change);
 }
 

@@ -4,7 +4,9 @@
 #include <bit>
 #include <set>
 
+#include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "core/data/collection_rules.hpp"
 #include "core/data/index_values.hpp"
@@ -31,8 +33,17 @@ struct data_request {
   std::string after{};  ///< This is the cursor of a query or of a verification.
   std::uint64_t schema = 0;
   std::vector<imported_key> states{};
+  byte_string steps{};                     ///< This is a packed list of restore_step, for different keys.
+  std::string key{}, prefix{}, to_time{};  ///< These describe a restore in the audit log.
 };
 BULWARK_FIELDS(data_request)
+
+/// Says that another key has a unique value of the state in this restore_step.
+struct restore_conflict {
+  std::uint64_t step = 0;
+  std::string error{};
+};
+BULWARK_FIELDS(restore_conflict)
 
 /// Reads a text such as "total>=5".
 detail::key_condition parse_condition(const std::string& text) {
@@ -132,14 +143,27 @@ later<std::string> check_unique_entry(const service_table& found, const imported
   return consensus::keys::read_table(found.table, query).then(explain);
 }
 
+/// Yields an empty string.
+template <class Message>
+later<std::string> write_to_key(const caf::expected<caf::actor>& key, const Message& message) {
+  return ask(key, admin_timeout, message)
+      .retry({.tries = 20, .is_repeatable = true})
+      .within(admin_timeout - std::chrono::seconds{1})
+      .then([](bool) { return std::string{}; });
+}
+
+later<json_value> first_problem(std::vector<later<std::string>> steps) {
+  return when_all(std::move(steps)).then([](std::vector<std::string> problems) {
+    std::erase(problems, "");
+    return json_value{json_value::object{{"problem", {problems.empty() ? "" : problems.front()}}}};
+  });
+}
+
 later<std::string> write_imported(const keyed_ref& keys, const imported_key& imported, const packed& state) {
   const auto explain = [line = imported.line](const caf::error& cause) {
     return "line " + std::to_string(line) + ": " + error_sentence(cause);
   };
-  return ask(keys[imported.key.bytes], admin_timeout, consensus::key_data::replace_state{with_schema(state)})
-      .retry({.tries = 20, .is_repeatable = true})
-      .within(admin_timeout - std::chrono::seconds{1})
-      .then([](bool) { return std::string{}; })
+  return write_to_key(keys[imported.key.bytes], consensus::key_data::replace_state{with_schema(state)})
       .otherwise(explain);
 }
 
@@ -162,9 +186,36 @@ later<json_value> import_states(const services& names, const service_table& foun
       steps.push_back(
           check_unique_entry(found, imported, entry, *indexer.find(consensus::keys::index_of_entry(entry))));
   }
-  return when_all(std::move(steps)).then([](std::vector<std::string> problems) {
-    std::erase(problems, "");
-    return json_value{json_value::object{{"problem", {problems.empty() ? "" : problems.front()}}}};
+  return first_problem(std::move(steps));
+}
+
+later<json_value> restore_steps(const services& names, const data_request& request) {
+  auto stored = pack(std::vector<restore_step>{});
+  stored.bytes = request.steps.bytes;
+  const auto steps = detail::read_result<std::vector<restore_step>>(stored);
+  if (!steps) return steps.error();
+  std::vector<later<std::string>> results;
+  const auto conflicts = std::make_shared<std::vector<restore_conflict>>();
+  for (const auto& step : *steps) {
+    const auto explain = [key = step.key, is_start = !step.start.empty(), index = results.size(),
+                          conflicts](const caf::error& cause) {
+      const auto refusal = detail::refusal_in(cause);
+      if (!is_start || !refusal || refusal->first != 409)
+        return "the key \"" + one_line(key) + "\": " + error_sentence(cause);
+      conflicts->push_back({index, refusal->second});
+      return std::string{};
+    };
+    const auto send_all = [&](const auto& messages) {
+      for (const auto& message : messages)
+        results.push_back(write_to_key(names.keyed(request.service)[step.key], message).otherwise(explain));
+    };
+    send_all(step.start);
+    send_all(step.items);
+    send_all(step.chunk);
+  }
+  return first_problem(std::move(results)).then([conflicts](json_value reply) {
+    std::get<json_value::object>(reply.is).push_back({"conflicts", as_json(*conflicts)});
+    return reply;
   });
 }
 
@@ -178,9 +229,9 @@ json_value describe_service(const consensus::keys::declared_data& declared) {
 
 std::optional<later<json_value>> administer_key_data(const services& names, const json_value& body) {
   const auto* const action = detail::find_member(body, "action");
-  if (!action ||
-      !std::set<std::string>{"check_import", "count", "describe", "find", "import", "indexes", "verify"}
-           .contains(from_json<std::string>(*action)))
+  if (!action || !std::set<std::string>{"check_import", "count", "describe", "find", "import", "indexes",
+                                        "restore", "verify"}
+                      .contains(from_json<std::string>(*action)))
     return std::nullopt;
   const auto request = from_json<data_request>(body);
   if (request.service.starts_with("bulwark."))
@@ -188,6 +239,7 @@ std::optional<later<json_value>> administer_key_data(const services& names, cons
   if (request.action == "find" || request.action == "count") return find_by_command(names, request);
   const auto answer = [names, request](const service_table& found) -> later<json_value> {
     if (request.action == "describe") return describe_service(*found.declared);
+    if (request.action == "restore") return restore_steps(names, request);
     if (request.action.ends_with("import")) return import_states(names, found, request);
     return request.action == "verify" ? verify_step(found, request) : list_indexes(found);
   };

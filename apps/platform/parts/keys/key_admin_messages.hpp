@@ -3,6 +3,7 @@
 
 #include "bulwark/actors/byte_string.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "keyed/data_protocol.hpp"
 
 /// The command `keys` and its service exchange these as JSON.
 namespace bulwark {
@@ -21,5 +22,14 @@ struct described_service {
   byte_string indexes{};
 };
 BULWARK_FIELDS(described_service)
+
+/// Has one message for a key that is being restored. Exactly one of the three lists has an element.
+struct restore_step {
+  std::string key{};
+  std::vector<consensus::key_data::restore_key> start{};
+  std::vector<consensus::key_data::restore_items> items{};
+  std::vector<consensus::key_data::file_step> chunk{};
+};
+BULWARK_FIELDS(restore_step)
 
 }  // namespace bulwark

@@ -3,6 +3,7 @@
 import {actorView} from './actor.js';
 import {applicationView} from './application.js';
 import {attentionView} from './attention.js';
+import {backupsView} from './backups.js';
 import {chartsView} from './charts.js';
 import {h, show} from './dom.js';
 import {eventsView} from './events.js';
@@ -100,6 +101,7 @@ function draw() {
       nodesView(report, view, controls),
       partitionsView(report),
       storageView(report),
+      backupsView(report),
       h('div.inside', {key: 'inside'}, treeView(model, report, view, controls), h('div.beside', {}, actorView(model, view, controls) ?? linksView(report), eventsView(model, view, controls))),
       chartsView(model, report),
       routersView(report, view)]),

@@ -46,7 +46,11 @@ interface Partition { name: string; leader: string; replicas: Record<string, str
 interface KeyStorage { file_bytes: number; free_bytes: number; compaction_bytes: number; budget_bytes: number; unwritten_bytes: number;
   cached_reads: number; disk_reads: number }
 
+interface Backups { enabled: boolean; location: string | null; oldest: string | null; newest: string | null; points: number; bytes: number;
+  lag_seconds: number | null; verified: string | null; verified_age_seconds: number | null; activity: string | null; error: string | null }
+
 interface ClusterReport {
+  backups?: Backups;
   storage?: Record<string, KeyStorage>;
   partitions?: { copies: number; list: Partition[] };
   cluster: string; by: string; program: string; command_suffix?: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;

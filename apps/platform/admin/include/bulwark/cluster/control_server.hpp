@@ -3,6 +3,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <string>
@@ -38,6 +39,10 @@ class control_server {
   /// Accepts no more and removes the socket's name. Sessions that still owe an answer go on. Idempotent.
   void close();
 
+  /// Returns the ID under which the sender of the current request has logged in, which `sudo` does not
+  /// change, or else that of its process. @pre The caller is the handler.
+  [[nodiscard]] std::uint32_t requesting_user() const { return *requesting_user_; }
+
  private:
   class session;
   void accept();
@@ -48,6 +53,7 @@ class control_server {
   boost::asio::local::stream_protocol::acceptor acceptor_;
   boost::asio::steady_timer pause_;
   handler serve_;
+  std::shared_ptr<std::uint32_t> requesting_user_ = std::make_shared<std::uint32_t>(0);
   std::shared_ptr<std::size_t> sessions_ = std::make_shared<std::size_t>(0);
 };
 

@@ -101,6 +101,7 @@ struct invite_options {
   std::uint32_t seconds = 3600;
   std::string replaces{};  ///< "n2"
   std::string revoke{};    ///< a person; then nobody is invited
+  std::string role{};      ///< This may be "backup" or "manage", and then replaces `may_operate`.
 };
 /// Prints the command by which a node joins, or a person logs in.
 exit_code run_invite(const common_options& common, const invite_options& wanted);
@@ -139,6 +140,8 @@ exit_code run_logs(const common_options& common, const std::string& node, std::s
 /// std::exception that says what cannot work.
 using node_line_reader = std::function<std::chrono::milliseconds(std::vector<std::string> line)>;
 
+struct restore_request;
+
 struct up_options {
   cluster_wish wish;
   bool detach = false;
@@ -146,6 +149,7 @@ struct up_options {
   std::vector<std::string> node_arguments;  ///< for every node's command line
   std::string restore;                      ///< a saved state that a new cluster begins with; empty: none
   node_line_reader drain_time;
+  const restore_request* restore_options = nullptr;  ///< Only the command line sets this.
 };
 
 /// Runs a local cluster until it is stopped; with `detach`, leaves it to a process in the background once it

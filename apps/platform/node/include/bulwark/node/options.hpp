@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -16,6 +17,10 @@
 #include "bulwark/actors/core/peer_address.hpp"
 #include "bulwark/consensus/application_option.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
+
+namespace bulwark::cluster {
+struct restore_request;
+}
 
 namespace bulwark::node {
 
@@ -89,6 +94,7 @@ struct node_options {
   bool moves_keys_to_disk = true;
   /// Keys on disk may use this many MiB for caches and unwritten changes. With 0, it follows from the memory.
   std::uint64_t storage_memory_mib = 0;
+  std::shared_ptr<cluster::restore_request> restore_options{};  ///< Only the command `create` sets this.
 
   /// After how much silence behind T_interval another leader is elected.
   [[nodiscard]] std::chrono::milliseconds leader_silence() const {
