@@ -57,15 +57,25 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: {app: bulwark}
+        # With three zones, each gets one pod. DoNotSchedule would leave all pods pending in a cluster without zones.
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: bulwark}
       containers:
         - name: bulwark
           image: registry.example/bulwark:0.2.0
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            # Kubernetes 1.35 and later copy this label from the machine to the pod. Without it, the node has no zone.
+            - {name: ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
           args:
             - node
             - --data=/var/lib/bulwark/default
             - --address=$(POD).bulwark
+            - --zone
+            - $(ZONE)
             - --join=bulwark:7200
             - --token-file=/etc/bulwark/invitation/token
             - --monitor=0.0.0.0:7300
@@ -90,7 +100,9 @@ spec:
             periodSeconds: 2
             failureThreshold: 2
           resources:
-            requests: {cpu: 500m, memory: 512Mi}
+            # A node sizes its caches by its memory limit, and refuses work before it reaches it.
+            requests: {cpu: 500m, memory: 2Gi}
+            limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -98,9 +110,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/bulwark}
             - {name: invitation, mountPath: /etc/bulwark/invitation, readOnly: true}
+            - {name: backups, mountPath: /etc/bulwark/backups, readOnly: true}
       volumes:
         - name: invitation
           secret: {secretName: bulwark-invitation, optional: true, defaultMode: 0440}
+        - name: backups
+          secret: {secretName: bulwark-backups, optional: true, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

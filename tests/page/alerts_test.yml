@@ -44,3 +44,13 @@ tests:
     promql_expr_test:
       - {expr: ALERTS, eval_time: 10m, exp_samples: []}
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 29m, exp_samples: [{labels: '{}', value: 3}]}
+  - name: backups stop, and one node is behind all the time
+    interval: 1m
+    input_series:
+      - {series: 'bulwark_backup_lag_seconds{job="shop", node="n1"}', values: 5x10 65+60x20}
+      - {series: 'bulwark_backup_lag_seconds{job="shop", node="n2"}', values: 5000x30}
+      - {series: 'bulwark_backup_failing{job="shop", node="n1"}', values: 0x10 1x20}
+      - {series: 'bulwark_backup_verified_age_seconds{job="shop", node="n1"}', values: 172000+60x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - {expr: 'count(ALERTS{alertstate="firing", job="shop"})', eval_time: 29m, exp_samples: [{labels: '{}', value: 3}]}

@@ -114,7 +114,8 @@ test('alerts and the dashboard ask for metrics and labels that exist', async t =
   const folder = new URL('../../apps/package/monitoring/', import.meta.url).pathname;
   await until(async () => (await fetch(`http://127.0.0.1:${cluster.base + 121}/services/pricer/quote`, {method: 'POST', body: '{}'})).ok, 'a router is made');
   await cluster.run('partition');
-  await until(async () => (await call('metrics', '', {}, 'GET')).body.includes('bulwark_partition_'), 'partitions have metrics');
+  await cluster.run('backups', 'on', `${cluster.folder}/archive`, '--key-file', `${cluster.folder}/key`, '--wait', '0');
+  await until(async () => /^(?=[^]*bulwark_partition_)(?=[^]*bulwark_backup_)/.test((await call('metrics', '', {}, 'GET')).body), 'partitions and backups have metrics');
   const metrics = (await call('metrics', '', {}, 'GET')).body, program = readFileSync(`${bin}/bulwark`);
   const onlyInTrouble = {bulwark_warning: 'node about level', bulwark_handler_blocking_seconds: 'node child'};
   const targets = JSON.parse(readFileSync(`${folder}dashboard.json`)).panels.flatMap(panel => panel.targets);

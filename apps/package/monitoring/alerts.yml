@@ -103,3 +103,16 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.node }} keeps failing or has a slow disk, so other nodes do its work. See `bulwark status`."}
+      - alert: BackupsLag
+        expr: min by (job) (bulwark_backup_lag_seconds) > 900
+        labels: {severity: critical}
+        annotations: {summary: "The newest restore point of {{ $labels.job }} is {{ $value | humanizeDuration }} old. See `bulwark backups` for the cause."}
+      - alert: BackupsFail
+        expr: max by (job) (bulwark_backup_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }} cannot write its archive. See `bulwark backups` for the cause."}
+      - alert: BackupsAreNotVerified
+        expr: min by (job) (bulwark_backup_verified_age_seconds) > 2 * 86400
+        labels: {severity: warning}
+        annotations: {summary: "No restore point of {{ $labels.job }} has been verified for two days. Run `bulwark backups verify` every day."}
