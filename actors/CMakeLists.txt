@@ -13,13 +13,14 @@ find_package(CAF REQUIRED COMPONENTS core io)
 unset(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL)
 if(CAF_VERSION MATCHES "^0\\.17\\." AND NOT BULWARK_CAF STREQUAL "1")
   set(BULWARK_CAF_FOUND 0.17 CACHE INTERNAL "")
-  set(caf_headers include/bulwark/actors/compat_0_17.hpp)
+  set(caf_headers include/bulwark/actors/compat_0_17.hpp include/bulwark/actors/compat_0_17_values.hpp)
   set(caf_sources
     runtime/caf_0_17/errors.cpp
     runtime/caf_0_17/mailbox_actor.cpp
     runtime/caf_0_17/node_clock.cpp
     runtime/caf_0_17/scheduler.cpp
-    runtime/caf_0_17/types.cpp)
+    runtime/caf_0_17/types.cpp
+    runtime/caf_0_17/values.cpp)
 elseif(CAF_VERSION VERSION_GREATER_EQUAL 1.1 AND CAF_VERSION VERSION_LESS 2 AND NOT BULWARK_CAF STREQUAL "0.17")
   set(BULWARK_CAF_FOUND 1 CACHE INTERNAL "")
   set(caf_headers include/bulwark/actors/compat_1.hpp include/bulwark/actors/compat_1_custom_encoding.hpp
@@ -60,13 +61,16 @@ bulwark_library(actors
     ${caf_headers}
     include/bulwark/actors/actor_as.hpp
     include/bulwark/actors/ask.hpp
+    include/bulwark/actors/behaviour_function.hpp
     include/bulwark/actors/child_end.hpp
     include/bulwark/actors/child_name.hpp
     include/bulwark/actors/cluster_time.hpp
     include/bulwark/actors/compat.hpp
     include/bulwark/actors/compat_version.hpp
     include/bulwark/actors/complaints.hpp
+    include/bulwark/actors/coroutine.hpp
     include/bulwark/actors/declared_messages.hpp
+    include/bulwark/actors/deferred.hpp
     include/bulwark/actors/errand.hpp
     include/bulwark/actors/error_names.hpp
     include/bulwark/actors/handlers.hpp
@@ -105,6 +109,7 @@ bulwark_library(actors
     include/bulwark/actors/scheduler_stats.hpp
     include/bulwark/actors/service_actor.hpp
     include/bulwark/actors/service_fence.hpp
+    include/bulwark/actors/shared_function.hpp
     include/bulwark/actors/short_turn.hpp
     include/bulwark/actors/stable_ref.hpp
     include/bulwark/actors/stored_message.hpp
@@ -118,8 +123,10 @@ bulwark_library(actors
     include/bulwark/actors/tracing.hpp
     include/bulwark/actors/unhandled_request.hpp
     include/bulwark/actors/unix_time.hpp
+    include/bulwark/actors/untyped_task.hpp
     include/bulwark/actors/watched_handler.hpp
   SOURCES
+    asking/coroutine.cpp
     asking/declared_messages.cpp
     asking/error_marks.cpp
     asking/json_value.cpp
@@ -130,6 +137,7 @@ bulwark_library(actors
     asking/request_context.cpp
     asking/request_outcome.cpp
     asking/stored_message.cpp
+    asking/untyped_task.cpp
     asking/byte_string.cpp
     asking/open_request.cpp
     asking/refuse.cpp

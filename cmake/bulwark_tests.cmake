@@ -80,6 +80,11 @@ function(bulwark_test name)
       ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
 endfunction()
 
+# bulwark_test_coroutines(<name>): without optimization, any clang runs the program's tests of coroutines, so that CI covers them.
+function(bulwark_test_coroutines name)
+  target_compile_definitions(${name} PRIVATE $<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Debug>>:BULWARK_HAS_COROUTINES=1>)
+endfunction()
+
 # bulwark_script_test(<name> [TIMEOUT s] [SLOTS n] [ENVIRONMENT name=value...] COMMAND word...)
 #
 # A test with real processes. It counts as skipped if it exits with 77.

@@ -10,10 +10,12 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/handlers.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/policy_errors.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/request_outcome.hpp"
+#include "bulwark/actors/task_functions.hpp"
 
 namespace bulwark {
 
@@ -22,14 +24,21 @@ BULWARK_DETAIL_COMMON_ANSWERS()
 namespace {
 
 /// Runs the attempts for one start of later::retry().
-struct retry_loop : std::enable_shared_from_this<retry_loop> {
-  retry_loop(asking caller, const retry_options& settings) : context{std::move(caller)}, options{settings} {}
+struct retry_loop final : detail::outcome_receiver {
+  retry_loop(asking caller, detail::untyped_task repeated, const retry_options& settings,
+             detail::receiver_ptr receiver)
+      : context{std::move(caller)}, task{std::move(repeated)}, options{settings}, rest{std::move(receiver)} {}
 
-  void next() {
-    attempt([self = shared_from_this()](const caf::error* problem) {
-      if (problem) self->failed(*problem);
-    });
+  void next() { task.start(context, this); }
+
+  void receive(void* value, caf::error latest) override {
+    if (value)
+      rest->receive(value, {});
+    else
+      failed(latest);
   }
+
+  void give_up(caf::error reason) { rest->receive(nullptr, std::move(reason)); }
 
   void failed(const caf::error& latest) {
     const auto outcome = outcome_of(latest);
@@ -49,14 +58,14 @@ struct retry_loop : std::enable_shared_from_this<retry_loop> {
     const auto remaining = detail::time_for_step(context, duration::max());
     if (options.is_final && options.is_final(latest)) return give_up(error);
     if (!may_help || ++attempts >= options.tries || !remaining || *remaining <= delay) return give_up(error);
-    detail::wait_then(context.self, delay, [self = shared_from_this()] { self->next(); });
+    detail::wait_then(context.self, delay, [self = caf::intrusive_ptr<retry_loop>{this}] { self->next(); });
   }
 
   const asking context;
+  const detail::untyped_task task;
   const retry_options options;
+  const detail::receiver_ptr rest;
   backoff delays{options.delays};
-  std::function<void(detail::attempt_callback)> attempt;
-  std::function<void(caf::error)> give_up;
   std::uint32_t attempts = 0;
   caf::error error;
 };
@@ -107,15 +116,47 @@ void detail::wait_then(service_actor* self, duration delay, std::function<void()
       .then([] {}, [silent_receiver, callback = std::move(callback)](const caf::error&) { callback(); });
 }
 
-void detail::try_until_done(const asking& context, const retry_options& options,
-                            std::function<void(attempt_callback)> attempt,
-                            std::function<void(caf::error)> give_up) {
-  if (auto problem = options.delays.validate(); !problem.empty())
-    return give_up(internal_error("retry: " + problem));
-  const auto loop = std::make_shared<retry_loop>(context, options);
-  loop->attempt = std::move(attempt);
-  loop->give_up = std::move(give_up);
-  loop->next();
+detail::untyped_task detail::untyped_task::retry(const retry_options& options) const {
+  // Without this check, the mistake would show only when a first attempt has failed.
+  if (is_coroutine()) return untyped_task{repeated_coroutine_error()};
+  auto effective = options;
+  effective.is_repeatable = effective.is_repeatable || !may_change_;
+  return task_of(may_change_, [task = *this, effective](const asking& context, receiver_ptr receiver) {
+    if (auto problem = effective.delays.validate(); !problem.empty())
+      return receiver->receive(nullptr, internal_error("retry: " + problem));
+    caf::make_counted<retry_loop>(context, task, effective, std::move(receiver))->next();
+  });
+}
+
+detail::untyped_task detail::untyped_ask(caf::expected<caf::actor> receiver, duration timeout,
+                                         const caf::message& request, request_function send) {
+  if (!receiver) return untyped_task{std::move(receiver.error())};
+  return task_of(true, [target = std::move(*receiver), timeout, request, send](const asking& context,
+                                                                               receiver_ptr rest) {
+    auto remaining = time_for_step(context, timeout);
+    if (!remaining) return rest->receive(nullptr, std::move(remaining.error()));
+    auto finish = [open = begin_request(context, target, *remaining), rest = std::move(rest)](
+                      void* value, caf::error error) {
+      const request_tracing::scope traced{open->finish(error)};
+      rest->receive(value, std::move(error));
+    };
+    send(context.self, target, *remaining, request, receiver_of(std::move(finish)));
+  });
+}
+
+caf::delegated<caf::message> detail::answer_with(service_actor* self, const untyped_task& task,
+                                                 caf::message (*to_reply)(void*)) {
+  const auto context = for_present_request(self);
+  task.start(context,
+             receiver_of([promise = reply_promise{self}, to_reply](void* value, caf::error error) mutable {
+               if (!value)
+                 promise.deliver(std::move(error));
+               else if (to_reply)
+                 promise.deliver(to_reply(value));
+               else
+                 promise.deliver(caf::unit);
+             }));
+  return reply_promise::later();
 }
 
 later<done> wait_for(duration delay) {

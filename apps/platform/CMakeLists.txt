@@ -320,6 +320,7 @@ bulwark_library(parts
     frontends/rest/query_routes.cpp
     frontends/rest/static_files.cpp
     frontends/rest/tokens.cpp
+    frontends/rest/typed_routes.cpp
     frontends/routing/call_parser.cpp
     frontends/routing/http_offer.cpp
     frontends/routing/offer_scopes.cpp

@@ -2,6 +2,7 @@
 #include "bulwark/supervision/keyed_ref.hpp"
 
 #include "bulwark/actors/proxy_actor.hpp"
+#include "bulwark/supervision/ask_key.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
 
 namespace bulwark {
@@ -37,6 +38,12 @@ caf::actor keyed_ref::operator[](std::string key) const {
 const keyed_target* keyed_target_of(const caf::actor& handle) {
   const auto* proxy = actor_as<const key_proxy>(handle);
   return proxy ? &proxy->target : nullptr;
+}
+
+detail::untyped_task detail::untyped_ask_key(const keyed_ref& keys, std::string_view key, duration timeout,
+                                             caf::message content, request_function send) {
+  keyed_letter call{std::string{key}, {.content = std::move(content)}};
+  return untyped_ask(keys.host(), timeout, caf::make_message(std::move(call)), send);
 }
 
 }  // namespace bulwark

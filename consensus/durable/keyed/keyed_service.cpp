@@ -292,4 +292,19 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
 
 }  // namespace consensus
 
+consensus::keyed_kind detail::make_keyed_kind(std::string name, const keyed_options& options,
+                                              const keyed_behaviour& behaviour, keyed_spawner spawn,
+                                              packed (*default_state)()) {
+  const auto spawn_key = [behaviour, spawn](caf::actor_system& system, key_start start) {
+    return spawn(system, start, behaviour);
+  };
+  return {std::move(name), options, spawn_key, default_state};
+}
+
+application_part detail::make_keyed_part(const std::string& name, const keyed_options& options,
+                                         const kind_factory& make_kind) {
+  return consensus::keyed_part(
+      name, [=](const services& names) { return make_kind(names, name, options); }, options);
+}
+
 }  // namespace bulwark

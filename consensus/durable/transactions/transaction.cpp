@@ -8,6 +8,7 @@
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/actors/task_functions.hpp"
 #include "bulwark/actors/tracing.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/transaction_service.hpp"
@@ -94,11 +95,19 @@ later<packed> detail::run_transaction(transaction_plan plan) {
   return request_tracing::in_span("transaction", later<packed>{launch}).within(shared_plan->options.timeout);
 }
 
-caf::expected<caf::message> transaction::begin_call(const caf::actor& key, caf::message content) const {
-  return attempt_->begin_call(key, std::move(content));
+detail::untyped_task transaction::call(const caf::actor& key, const caf::message& content,
+                                       detail::request_function deliver) const {
+  return detail::task_of(false, [attempt = attempt_, key, content, deliver](
+                                    const asking& context, const detail::receiver_ptr& rest) {
+    auto request = attempt->begin_call(key, content);
+    if (!request) return rest->receive(nullptr, std::move(request.error()));
+    detail::untyped_ask(key, duration::max(), *request, deliver)
+        .start(context, detail::receiver_of([attempt, rest](void* value, caf::error error) {
+                 attempt->end_call(error);
+                 rest->receive(value, std::move(error));
+               }));
+  });
 }
-
-void transaction::end_call(const caf::error& error) const { attempt_->end_call(error); }
 
 void transaction::add_to_outbox(
     const std::function<consensus::keys::outgoing(caf::actor_system&)>& make_entry) const {

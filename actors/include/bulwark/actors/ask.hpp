@@ -54,52 +54,76 @@ class open_request {
 [[nodiscard]] std::unique_ptr<open_request> begin_request(const asking& context, const caf::actor& receiver,
                                                           duration timeout);
 
+/// Sends a request, and passes its response to the receiver.
+using request_function = void (*)(service_actor* self, const caf::actor& target, duration timeout,
+                                  const caf::message& request, const receiver_ptr& receiver);
+
+struct error_handler {
+  void operator()(caf::error& error) const { receiver->fail(error); }
+  receiver_ptr receiver;
+};
+
 template <class Answer>
-later<Answer> ask_with(caf::expected<caf::actor> receiver, duration timeout, const caf::message& request) {
-  if (!receiver) return std::move(receiver.error());
-  using taker = typename later<Answer>::taker;
-  return later<Answer>{[target = *receiver, timeout, request](const asking& context, taker callback) {
-    auto remaining = time_for_step(context, timeout);
-    if (!remaining) return callback(std::move(remaining.error()));
-    const auto pending = std::make_shared<std::pair<taker, std::unique_ptr<open_request>>>(
-        std::move(callback), begin_request(context, target, *remaining));
-    const auto finish = [pending](caf::expected<Answer> result) {
-      const request_tracing::scope traced{pending->second->finish(result ? caf::error{} : result.error())};
-      pending->first(std::move(result));
+void request_answer(service_actor* self, const caf::actor& target, duration timeout,
+                    const caf::message& request, const receiver_ptr& receiver) {
+  auto response = self->request(target, timeout, request);
+  if constexpr (std::is_same_v<Answer, done>) {
+    const auto take = [receiver] {
+      done value;
+      receiver->succeed(&value);
     };
-    const auto fail = [finish](caf::error& error) { finish(std::move(error)); };
-    auto response = context.self->request(target, *remaining, request);
-    if constexpr (std::is_same_v<Answer, done>)
-      response.then([finish] { finish(done{}); }, fail);
-    else
-      response.then([finish](Answer& value) { finish(std::move(value)); }, fail);
-  }};
+    response.then(take, error_handler{receiver});
+  } else {
+    response.then([receiver](Answer& value) { receiver->succeed(__builtin_addressof(value)); },
+                  error_handler{receiver});
+  }
 }
 
-/// Collects the values of concurrent tasks.
-template <class Values>
-struct gathering : std::enable_shared_from_this<gathering<Values>> {
-  gathering(Values initial, std::size_t count, bool changes, typename later<Values>::taker callback)
-      : values{std::move(initial)}, open{count}, may_change{changes}, take{std::move(callback)} {}
+[[nodiscard]] untyped_task untyped_ask(caf::expected<caf::actor> receiver, duration timeout,
+                                       const caf::message& request, request_function send);
 
-  /// Starts a task unless another has already failed. Its value is passed to `store(values, value)`.
-  template <class T, class Store>
-  void start(const asking& context, const later<T>& task, Store store) {
-    if (!take) return;
-    task.start(context, [this, keep_alive = this->shared_from_this(), store](caf::expected<T> result) {
-      if (!take) return;
-      if (!result)
-        return std::exchange(take, nullptr)(may_change ? after_a_change(result.error()) : result.error());
-      store(values, std::move(*result));
-      if (--open == 0) take(std::move(values));
-    });
-  }
+template <class Answer>
+later<Answer> ask_with(caf::expected<caf::actor> receiver, duration timeout, const caf::message& request) {
+  return {yielding_its_type{}, untyped_ask(std::move(receiver), timeout, request, request_answer<Answer>)};
+}
 
-  Values values;
-  std::size_t open;
-  bool may_change;
-  typename later<Values>::taker take;
-};
+template <class... Values>
+caf::message message_from_all(Values&... values) {
+  if constexpr (sizeof...(Values) == 1)
+    return message_from(values...);
+  else
+    return caf::make_message(std::move(values)...);
+}
+
+template <class T>
+std::vector<untyped_task> without_types(const std::vector<later<T>>& tasks) {
+  std::vector<untyped_task> result;
+  result.reserve(tasks.size());
+  for (const auto& task : tasks) result.push_back(task.untyped());
+  return result;
+}
+
+template <class T>
+inline constexpr value_collection list_collection{
+    [](std::size_t count) -> void* { return new std::vector<T>(count); },
+    [](void* list, std::size_t index, void* value) {
+      (*static_cast<std::vector<T>*>(list))[index] = std::move(*static_cast<T*>(value));
+    },
+    [](void* list) { delete static_cast<std::vector<T>*>(list); }};
+
+template <class... Types>
+void store_in_tuple(void* tuple, std::size_t index, void* value) {
+  std::size_t position = 0;
+  [[maybe_unused]] const auto store = [&]<class T>(T& element) {
+    if (position++ == index) element = std::move(*static_cast<T*>(value));
+  };
+  std::apply([&](auto&... elements) { (store(elements), ...); }, *static_cast<std::tuple<Types...>*>(tuple));
+}
+
+template <class... Types>
+inline constexpr value_collection tuple_collection{
+    [](std::size_t) -> void* { return new std::tuple<Types...>{}; }, store_in_tuple<Types...>,
+    [](void* tuple) { delete static_cast<std::tuple<Types...>*>(tuple); }};
 
 /// Chooses between two errors of the same request. Returns `earlier` if only that leaves the outcome unknown,
 /// and otherwise `latest`.
@@ -109,12 +133,11 @@ struct gathering : std::enable_shared_from_this<gathering<Values>> {
 
 // The library compiles ask() and later<> once for the usual answer types. `linkage` is `extern` or empty.
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are a keyword and a type
-#define BULWARK_DETAIL_ANSWER(linkage, Type)                                               \
-  linkage template later<Type>::later(recipe, bool);                                       \
-  linkage template later<Type>::later(caf::expected<Type>);                                \
-  linkage template later<Type>::taker later<Type>::wrap_after_change(bool, taker);         \
-  linkage template later<Type> detail::ask_with<Type>(caf::expected<caf::actor>, duration, \
-                                                      const caf::message&);
+#define BULWARK_DETAIL_ANSWER(linkage, Type)                                                      \
+  linkage template later<Type>::later(recipe, bool);                                              \
+  linkage template void later<Type>::start(const asking&, taker) const;                           \
+  linkage template void detail::request_answer<Type>(service_actor*, const caf::actor&, duration, \
+                                                     const caf::message&, const detail::receiver_ptr&);
 // NOLINTEND(bugprone-macro-parentheses)
 #define BULWARK_DETAIL_COMMON_ANSWERS(linkage) \
   BULWARK_DETAIL_ANSWER(linkage, done)         \
@@ -134,7 +157,7 @@ using answer_to = typename detail::answer_to<Message>::type;
 template <class Answer = void, class... Arguments>
 auto ask(caf::expected<caf::actor> receiver, duration timeout, Arguments... arguments) {
   return detail::ask_with<detail::answer_awaited<Answer, Arguments...>>(
-      std::move(receiver), timeout, caf::make_message(std::move(arguments)...));
+      std::move(receiver), timeout, detail::message_from_all(arguments...));
 }
 
 // Unlike a static_assert, an overload that is unavailable is reported at the caller's line, and first.
@@ -151,60 +174,24 @@ requires(!detail::declared<detail::answer_awaited<Answer, Arguments...>, Argumen
 /// the tasks that have already started.
 template <class T>
 later<std::vector<T>> when_all(std::vector<later<T>> tasks) {
-  using combined = later<std::vector<T>>;
-  if (tasks.empty()) return std::vector<T>{};
-  const bool may_change = std::ranges::any_of(tasks, &later<T>::may_change);
-  auto start_all = [tasks = std::move(tasks), may_change](const asking& context,
-                                                          typename combined::taker callback) {
-    const auto state = std::make_shared<detail::gathering<std::vector<T>>>(
-        std::vector<T>(tasks.size()), tasks.size(), may_change, std::move(callback));
-    for (std::size_t index = 0; index < tasks.size(); ++index)
-      state->start(context, tasks[index],
-                   [index](std::vector<T>& values, T value) { values[index] = std::move(value); });
-  };
-  return combined{std::move(start_all), may_change};
+  return {detail::yielding_its_type{},
+          detail::untyped_task::all_of(detail::without_types(tasks), detail::list_collection<T>)};
 }
 
 /// Does the same for tasks of different types. The function passed to then() takes one parameter per task.
 template <class... Types>
 later<std::tuple<Types...>> when_all(later<Types>... tasks) {
-  using values = std::tuple<Types...>;
-  const bool may_change = (tasks.may_change() || ...);
-  auto start_all = [tasks..., may_change](const asking& context, typename later<values>::taker callback) {
-    const auto state = std::make_shared<detail::gathering<values>>(values{}, sizeof...(Types), may_change,
-                                                                   std::move(callback));
-    const auto start_task = [&]<class T>(const later<T>& task, T& slot) {
-      state->start(context, task, [&slot](values&, T value) { slot = std::move(value); });
-    };
-    std::apply([&](auto&... slots) { (start_task(tasks, slots), ...); }, state->values);
-  };
-  return later<values>{std::move(start_all), may_change};
+  return {detail::yielding_its_type{},
+          detail::untyped_task::all_of({tasks.untyped()...}, detail::tuple_collection<Types...>)};
 }
 
 /// Runs all tasks concurrently and yields the first value. It fails only if all tasks fail.
 template <class T>
 later<T> when_first(std::vector<later<T>> tasks) {
-  if (tasks.empty())
-    return caf::make_error(caf::sec::invalid_argument, std::string{"when_first() needs at least one task"});
-  const bool may_change = std::ranges::any_of(tasks, &later<T>::may_change);
-  struct race {
-    std::size_t pending;
-    std::optional<typename later<T>::taker> callback;
-    caf::error error{};
-  };
-  auto start_all = [tasks = std::move(tasks)](const asking& context, typename later<T>::taker callback) {
-    const auto state = std::make_shared<race>(race{tasks.size(), std::move(callback)});
-    for (auto task = tasks.begin(); task != tasks.end() && state->callback; ++task)
-      task->start(context, [state](caf::expected<T> result) {
-        if (!state->callback) return;
-        if (result) return (*std::exchange(state->callback, std::nullopt))(std::move(result));
-        state->error = detail::graver_of(std::move(state->error), std::move(result.error()));
-        if (--state->pending == 0) (*state->callback)(state->error);
-      });
-  };
-  return later<T>{std::move(start_all), may_change};
+  return {detail::yielding_its_type{}, detail::untyped_task::first_of(detail::without_types(tasks))};
 }
 
+/// Does the same for tasks that are listed one by one.
 template <class T, class... More>
 later<T> when_first(later<T> first, More... more) {
   return when_first(std::vector<later<T>>{std::move(first), std::move(more)...});

@@ -22,6 +22,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/compat_0_17_values.hpp"
 #include "bulwark/actors/core/sum_types.hpp"
 #include "bulwark/actors/object_being_read.hpp"
 
@@ -91,7 +92,10 @@ using replies_with = typename caf::replies_to<Arguments...>::template with<Reply
 /// created.
 template <class Block>
 void add_messages(caf::actor_system_config& config) {
-  config.add_message_types<Block>();
+  [&config]<std::size_t... Index>(std::index_sequence<Index...>) {
+    (detail::add_message_type<Block::begin + Index>(config), ...);
+  }
+  (std::make_index_sequence<Block::end - Block::begin>{});
   detail::add_message_schemas<Block>();
 }
 

@@ -123,6 +123,15 @@ namespace detail {
 using host_of_caf = caf::scheduler;
 using part_type = caf::type_id_t;
 
+/// CAF 1 generates little code for a message, so no type needs a kind of message of its own.
+template <class T>
+concept plain_message = false;
+
+template <class T>
+[[nodiscard]] caf::message message_from(T& value) {
+  return caf::make_message(std::move(value));
+}
+
 /// has_virtual_time() recognizes the actor system of a test by this clock type.
 class virtual_clock : public caf::actor_clock {};
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/coroutine.hpp"
 #include "bulwark/actors/later.hpp"
 #include "bulwark/actors/reply_promise.hpp"
 
@@ -38,19 +39,22 @@ concept all_declared = (handler_facts<signature_of<Handlers>>::is_declared && ..
 template <class... Handlers>
 concept all_answer_as_named = (handler_facts<signature_of<Handlers>>::answers_as_named && ...);
 
-/// Starts the task, and answers the actor's current request with its result.
+template <class T>
+caf::message reply_from(void* value) {
+  return message_from(*static_cast<T*>(value));
+}
+
+/// Starts the task, and answers the actor's current request with its result. Without `to_reply`, the reply is
+/// empty.
+caf::delegated<caf::message> answer_with(service_actor* self, const untyped_task& task,
+                                         caf::message (*to_reply)(void*));
+
 template <class T>
 caf::delegated<caf::message> answer_with(service_actor* self, const later<T>& task) {
-  const auto context = for_present_request(self);
-  task.start(context, [promise = reply_promise{self}](caf::expected<T> result) mutable {
-    if (!result)
-      promise.deliver(std::move(result.error()));
-    else if constexpr (std::is_same_v<T, done>)
-      promise.deliver(caf::unit);
-    else
-      promise.deliver(std::move(*result));
-  });
-  return reply_promise::later();
+  if constexpr (std::is_same_v<T, done> || std::is_same_v<T, caf::unit_t>)
+    return answer_with(self, task.untyped(), nullptr);
+  else
+    return answer_with(self, task.untyped(), reply_from<T>);
 }
 
 template <class Handler, class Result, class... Arguments>
@@ -58,6 +62,11 @@ auto answering(service_actor* self, Handler handler, std::function<Result(Argume
   if constexpr (is_later<Result>)
     return [self, handler](Arguments... arguments) mutable {
       return answer_with(self, handler(std::forward<Arguments>(arguments)...));
+    };
+  else if constexpr (plain_message<Result>)
+    return [handler](Arguments... arguments) mutable {
+      auto reply = handler(std::forward<Arguments>(arguments)...);
+      return message_from(reply);
     };
   else
     return handler;

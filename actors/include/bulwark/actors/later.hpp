@@ -17,6 +17,7 @@
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/actors/trace_scope.hpp"
+#include "bulwark/actors/untyped_task.hpp"
 
 namespace bulwark {
 
@@ -94,30 +95,78 @@ auto go_on_with(Function& function, T&& value) {
     static_assert(sizeof(T) == 0, "the function given to then() does not accept the type of the answer");
 }
 
-/// Calls a function that returns the next task of a chain, in the chain's trace.
-template <class Function>
-auto next_task(const asking& context, Function function) -> decltype(function()) {
-  const request_tracing::scope traced{context.trace};
-  try {
-    return function();
-  } catch (...) {
-    if (!context.on_exception) throw;
-    return context.on_exception();
-  }
-}
-
 /// Converts a `not_done` error to `partly_done`. It applies when an earlier step may have changed something.
 [[nodiscard]] caf::error after_a_change(caf::error error);
 
 /// Calls `callback` in the actor after the delay.
 void wait_then(service_actor* self, duration delay, std::function<void()> callback);
 
-/// Receives the error of an attempt, or null if the attempt succeeded.
-using attempt_callback = std::function<void(const caf::error*)>;
-using try_taker = attempt_callback;  ///< Release 0.2.0 used this name.
-/// Repeats `attempt` until it succeeds. If no further retry is allowed, `give_up` receives the error.
-void try_until_done(const asking& context, const retry_options& options,
-                    std::function<void(attempt_callback)> attempt, std::function<void(caf::error)> give_up);
+/// Yields a value that is known in advance.
+template <class T>
+class known_value final : public task_recipe {
+ public:
+  explicit known_value(T& value) : value_(static_cast<T&&>(value)) {}
+  void start(const asking&, receiver_ptr receiver) const override {
+    T copy(value_);
+    receiver->succeed(__builtin_addressof(copy));
+  }
+
+ private:
+  const T value_;
+};
+
+template <class T>
+class recipe_of final : public task_recipe {
+ public:
+  explicit recipe_of(typename later<T>::recipe launch) : launch_{std::move(launch)} {}
+  void start(const asking& context, receiver_ptr receiver) const override {
+    launch_(context, [receiver = std::move(receiver)](caf::expected<T> outcome) {
+      if (outcome)
+        receiver->succeed(__builtin_addressof(*outcome));
+      else
+        receiver->fail(outcome.error());
+    });
+  }
+
+ private:
+  const typename later<T>::recipe launch_;
+};
+
+template <class T>
+class callback_receiver final : public outcome_receiver {
+ public:
+  explicit callback_receiver(typename later<T>::taker callback) : callback_{std::move(callback)} {}
+  void receive(void* value, caf::error error) override {
+    if (value)
+      callback_(static_cast<T&&>(*static_cast<T*>(value)));
+    else
+      callback_(std::move(error));
+  }
+
+ private:
+  const typename later<T>::taker callback_;
+};
+
+template <class Input, class Function>
+class step_of final : public task_step {
+ public:
+  explicit step_of(const Function& function) : function_(function) {}
+  [[nodiscard]] task_step* copy() const override { return new step_of{function_}; }
+  untyped_task run(void* input) override {
+    return go_on_with(function_, static_cast<Input&&>(*static_cast<Input*>(input))).untyped();
+  }
+
+ private:
+  Function function_;
+};
+
+template <class T>
+struct [[nodiscard]] task_with_errors {
+  untyped_task task;
+};
+
+/// Marks the constructor of later<T> that trusts its caller about the type of the values.
+struct yielding_its_type {};
 
 }  // namespace detail
 
@@ -137,9 +186,9 @@ class [[nodiscard]] later {
 
   explicit later(recipe launch, bool may_change = true);
   // NOLINTBEGIN(google-explicit-constructor): an immediate result converts to a task
-  later(caf::expected<T> known);
-  later(caf::error error) : later{caf::expected<T>{std::move(error)}} {}
-  later(T value) : later{caf::expected<T>{std::move(value)}} {}
+  later(caf::expected<T> known) : later{known ? later{std::move(*known)} : later{std::move(known.error())}} {}
+  later(caf::error error) : task_{std::move(error)} {}
+  later(T value) : task_{new detail::known_value<T>{value}, false} {}
   later(const char* text) requires std::is_same_v<T, std::string> : later{T{text}} {}
   // NOLINTEND(google-explicit-constructor)
 
@@ -147,114 +196,59 @@ class [[nodiscard]] later {
   template <class Next>
   auto then(Next next) const {
     using result = decltype(detail::go_on_with(next, std::declval<T>()));
-    auto combined = [first = *this, next](const asking& context, typename result::taker callback) {
-      first.start(context, [context, next, callback = std::move(callback),
-                            changed = first.may_change_](caf::expected<T> outcome) mutable {
-        if (!outcome) return callback(std::move(outcome.error()));
-        detail::next_task(context, [&] {
-          return detail::go_on_with(next, std::move(*outcome));
-        }).start(context, result::wrap_after_change(changed, std::move(callback)));
-      });
-    };
-    return result{std::move(combined)};
+    return result{detail::yielding_its_type{}, task_.then(new detail::step_of<T, Next>{next})};
   }
 
   /// Handles an error. `fallback` receives the error, and returns a value or another error.
   later otherwise(std::function<later(const caf::error&)> fallback) const {
-    return later{[first = *this, fallback = std::move(fallback)](const asking& context, taker callback) {
-      first.start(context, [context, fallback, callback = std::move(callback),
-                            changed = first.may_change_](caf::expected<T> outcome) mutable {
-        if (outcome) return callback(std::move(outcome));
-        const bool is_in_doubt = changed && outcome_of(outcome.error()) == request_outcome::unknown;
-        detail::next_task(context, [&] {
-          return fallback(outcome.error());
-        }).start(context, wrap_after_change(is_in_doubt, std::move(callback)));
-      });
-    }};
+    return {detail::yielding_its_type{},
+            task_.otherwise(new detail::step_of<caf::error, decltype(fallback)>{fallback})};
   }
 
   /// Retries the task with growing delays, as long as its error shows that it was not executed. See
   /// outcome_of() and retry_options::is_repeatable.
   later retry(const retry_options& options = {}) const {
-    auto combined = [task = *this, options](const asking& context, const taker& callback) {
-      const auto attempt = [task, context, callback](const detail::attempt_callback& report) {
-        task.start(context, [report, callback](caf::expected<T> outcome) {
-          report(outcome ? nullptr : &outcome.error());
-          if (outcome) callback(std::move(outcome));
-        });
-      };
-      auto effective = options;
-      effective.is_repeatable = effective.is_repeatable || !task.may_change_;
-      detail::try_until_done(context, effective, attempt, callback);
-    };
-    return later{std::move(combined), may_change_};
+    return {detail::yielding_its_type{}, task_.retry(options)};
   }
 
   /// Sets one timeout for all steps together. Each step waits at most for the remaining time.
-  later within(duration timeout) const {
-    return adjusted([timeout](asking& context) {
-      const auto now = context.self->clock().now();
-      if (timeout < context.deadline - now) context.deadline = now + timeout;
-    });
-  }
+  later within(duration timeout) const { return {detail::yielding_its_type{}, task_.within(timeout)}; }
 
   /// Runs all steps even if the requester has exited or has stopped waiting.
-  later to_the_end() const {
-    return adjusted([](asking& context) { context.above = nullptr; });
-  }
+  later to_the_end() const { return {detail::yielding_its_type{}, task_.to_the_end()}; }
 
   /// Declares that the task changes nothing. It is then safe to retry, and a `not_done` error of the next
   /// step applies to the whole chain.
-  later reads_only() const {
-    auto copy = *this;
-    copy.may_change_ = false;
-    return copy;
-  }
-  [[nodiscard]] bool may_change() const noexcept { return may_change_; }
+  later reads_only() const { return {detail::yielding_its_type{}, task_.reads_only()}; }
+  /// Returns false if the task is known to change nothing.
+  [[nodiscard]] bool may_change() const noexcept { return task_.may_change(); }
+
+  /// In a coroutine, `co_await task.as_expected()` yields a caf::expected with the value or the error. A
+  /// plain `co_await task` ends the coroutine with the error instead.
+  detail::task_with_errors<T> as_expected() const { return {task_}; }
 
   /// Starts the task where there is no request to answer, such as in the handler of a timer.
   void start(service_actor* self, taker callback) const { start(asking{self}, std::move(callback)); }
-  void start(const asking& context, taker callback) const { (*launch_)(context, std::move(callback)); }
+  /// Starts the task as a step of another one, with its deadline and its trace.
+  void start(const asking& context, taker callback) const;
+
+  // These two are for bulwark's own templates.
+  later(detail::yielding_its_type, detail::untyped_task task) : task_{std::move(task)} {}
+  [[nodiscard]] const detail::untyped_task& untyped() const noexcept { return task_; }
 
  private:
-  template <class>
-  friend class later;
-
-  /// Wraps the callback so that errors pass through after_a_change(), if `follows_change` is set.
-  static taker wrap_after_change(bool follows_change, taker callback);
-
-  template <class Change>
-  later adjusted(Change change) const {
-    auto combined = [launch = launch_, change](asking context, taker callback) {
-      change(context);
-      (*launch)(context, std::move(callback));
-    };
-    return later{std::move(combined), may_change_};
-  }
-
-  std::shared_ptr<const recipe> launch_;
-  bool may_change_;
+  detail::untyped_task task_;
 };
 
 // These members are not inline, so that sources can use the library's instantiations (see ask.hpp).
 
 template <class T>
 later<T>::later(recipe launch, bool may_change)
-    : launch_{std::make_shared<const recipe>(std::move(launch))}, may_change_{may_change} {}
+    : task_{new detail::recipe_of<T>{std::move(launch)}, may_change} {}
 
 template <class T>
-later<T>::later(caf::expected<T> known)
-    : later{[known = std::move(known)](const asking&, const taker& callback) { callback(known); }, false} {}
-
-template <class T>
-typename later<T>::taker later<T>::wrap_after_change(bool follows_change, taker callback) {
-  if (!follows_change) return callback;
-  return [callback = std::move(callback)](caf::expected<T> result) {
-    if (result)
-      callback(std::move(result));
-    else
-      callback(detail::after_a_change(std::move(result.error())));
-  };
+void later<T>::start(const asking& context, taker callback) const {
+  task_.start(context, {new detail::callback_receiver<T>{std::move(callback)}, false});
 }
 
 /// Returns a task that completes after the delay. It does not block the actor.

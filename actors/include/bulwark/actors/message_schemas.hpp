@@ -50,7 +50,7 @@ void add_message_schema() {
     const auto read = [](form_reader& in, const form_part* written) {
       T value{};
       if (!in.follow(value, written)) return caf::message{};
-      return caf::make_message(std::move(value));
+      return message_from(value);
     };
     add_message_codec(caf::type_name<T>::value, {&form_of<T>, matches, write, read});
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <caf/expected.hpp>
+#include <functional>
 #include <stdexcept>
 #include <string>
 
@@ -10,6 +11,7 @@
 #include "bulwark/actors/known_schemas.hpp"
 #include "bulwark/actors/later.hpp"
 #include "bulwark/actors/object_bytes.hpp"
+#include "bulwark/actors/shared_function.hpp"
 
 namespace bulwark {
 
@@ -80,6 +82,30 @@ caf::expected<T> read_result(const packed& value) try {
   return unpack_result<T>(value);
 } catch (const std::runtime_error& problem) {
   return caf::make_error(caf::sec::unexpected_response, std::string{problem.what()});
+}
+
+template <class T>
+untyped_task packing_step(void* value) {
+  return later<packed>{pack_result(*static_cast<const T*>(value))}.untyped();
+}
+
+template <class T>
+untyped_task unpacking_step(void* value) {
+  return later<T>{read_result<T>(*static_cast<const packed*>(value))}.untyped();
+}
+
+template <class Result>
+later<Result> with_result_type(const later<packed>& future) {
+  return {yielding_its_type{}, future.untyped().then(unpacking_step<Result>)};
+}
+
+/// Returns a function that calls `function`, and serializes the value of its task with a packing_step().
+template <class... Parameters>
+std::function<later<packed>(Parameters...)> with_packed_result(
+    const shared_function<untyped_task(Parameters...)>& function, untyped_task::conversion pack_value) {
+  return [function, pack_value](Parameters... arguments) {
+    return later<packed>{yielding_its_type{}, function(arguments...).then(pack_value)};
+  };
 }
 
 }  // namespace detail

@@ -232,12 +232,4 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
   throw std::invalid_argument{"the route \"" + definition_.pattern + "\" is invalid: " + problem.what()};
 }
 
-http_answer internal::json_response(const json_value& body, unsigned status, const http_headers& headers) {
-  return {.status = status, .body = json_text_of(body), .headers = headers};
-}
-
-std::function<endpoint::handler(const services&)> internal::on_every_node(endpoint::handler handler) {
-  return [shared = std::move(handler)](const services&) { return shared; };
-}
-
 }  // namespace bulwark::rest

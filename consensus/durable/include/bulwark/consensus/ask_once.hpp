@@ -46,15 +46,21 @@ inline const bool has_packer = note_packer([](const caf::message& reply) -> std:
   return std::nullopt;
 });
 
+/// Returns the step that decodes a kept_answer, and makes sure that hosts can store such an answer.
+template <class Answer>
+bulwark::detail::untyped_task::conversion answer_unpacker() {
+  static_cast<void>(has_packer<Answer>);
+  return [](void* reply) {
+    return bulwark::detail::unpacking_step<Answer>(&static_cast<kept_answer*>(reply)->value);
+  };
+}
+
 /// Decodes the reply to a named_call whose content is a `Message`.
 template <class Message>
 later<answer_to<Message>> decoded(const later<kept_answer>& call) {
-  using answer = answer_to<Message>;
   static_assert(bulwark::detail::declared<Message>,
                 "this message is not declared: name it in BULWARK_MESSAGES");
-  static_cast<void>(has_packer<answer>);
-  return call.then(
-      [](const kept_answer& reply) { return bulwark::detail::read_result<answer>(reply.value); });
+  return {bulwark::detail::yielding_its_type{}, call.untyped().then(answer_unpacker<answer_to<Message>>())};
 }
 
 }  // namespace bulwark::consensus::once
@@ -71,7 +77,7 @@ template <class Message>
 later<answer_to<Message>> ask_once(const caf::actor& key, duration timeout, std::string request,
                                    Message message) {
   return consensus::once::decoded<Message>(
-      consensus::once::ask_named(key, timeout, std::move(request), caf::make_message(std::move(message))));
+      consensus::once::ask_named(key, timeout, std::move(request), detail::message_from(message)));
 }
 
 }  // namespace bulwark

@@ -137,9 +137,11 @@ template <class Job, class Work>
     using returned = typename decltype(call())::value_type;
     static_assert(std::is_same_v<returned, result>,
                   "the worker's return type must match the `answer` type of its job");
-    return call().then([](const returned& value) { return detail::pack_result(value); });
+    return call().untyped();
   };
-  return detail::job_kind_of<Job>(options, std::move(run));
+  using erased = detail::shared_function<detail::untyped_task(const packed&, const job_attempt&)>;
+  return detail::job_kind_of<Job>(
+      options, detail::with_packed_result(erased::of(std::move(run)), detail::packing_step<result>));
 }
 
 namespace consensus {

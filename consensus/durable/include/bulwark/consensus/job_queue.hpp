@@ -64,9 +64,7 @@ class job_queue {
   /// `sec::request_timeout` after `timeout`.
   template <class Job>
   later<answer_to<Job>> result(const std::string& id, duration timeout) const {
-    return packed_result(id, detail::job_kind_name<Job>(), timeout).then([](const packed& output) {
-      return detail::read_result<answer_to<Job>>(output);
-    });
+    return detail::with_result_type<answer_to<Job>>(packed_result(id, detail::job_kind_name<Job>(), timeout));
   }
   template <class Job, class Rep, class Period>
   later<answer_to<Job>> result(const std::string& id, std::chrono::duration<Rep, Period> timeout) const {

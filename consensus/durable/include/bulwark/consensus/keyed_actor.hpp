@@ -145,6 +145,10 @@ class keyed_actor_base : public service_actor {
   bool lacks_lease_ = false;  ///< The current call of resume() began without the lease.
 };
 
+namespace detail {
+using keyed_behaviour = shared_function<caf::behavior(keyed_actor_base*)>;
+}
+
 /// The actor for one key of a keyed service. It handles one message at a time, and receives the next only
 /// after it has answered the previous one. A reply is sent once a majority has saved kept(). If the actor
 /// stops or crashes, its successor starts with the state as of the last reply.
@@ -153,8 +157,13 @@ class keyed_actor : public keyed_actor_base {
  public:
   using behaviour = std::function<caf::behavior(keyed_actor*)>;
 
-  keyed_actor(caf::actor_config& config, key_start start, std::shared_ptr<const behaviour> factory)
+  /// keyed_service() calls the constructors.
+  keyed_actor(caf::actor_config& config, key_start start, detail::keyed_behaviour factory)
       : keyed_actor_base{config, std::move(start)}, factory_{std::move(factory)} {}
+  keyed_actor(caf::actor_config& config, key_start start, std::shared_ptr<const behaviour> factory)
+      : keyed_actor{config, std::move(start), detail::keyed_behaviour::of([factory](keyed_actor_base* self) {
+                      return (*factory)(static_cast<keyed_actor*>(self));
+                    })} {}
 
   /// Returns the key's durable state, which is saved with each reply. A state that equals `State{}` is not
   /// stored.
@@ -163,7 +172,7 @@ class keyed_actor : public keyed_actor_base {
   caf::behavior make_behavior() override {
     if (!may_work()) return {};
     if (const auto saved = take_saved_state(); !saved.form.empty()) state_ = unpack<State>(saved);
-    return (*factory_)(this);
+    return factory_(this);
   }
 
  private:
@@ -177,7 +186,7 @@ class keyed_actor : public keyed_actor_base {
   void reset_state() override { state_ = State{}; }
   void replace_state(const packed& state) override { state_ = unpack<State>(state); }
 
-  const std::shared_ptr<const behaviour> factory_;
+  const detail::keyed_behaviour factory_;
   State state_{};
 };
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/behaviour_function.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/consensus/keyed_actor.hpp"
 #include "bulwark/consensus/node_context.hpp"
@@ -150,6 +151,26 @@ class lasting_argument {
   std::conditional_t<needs_temporary, value, const Argument&> passed_ = argument_;
 };
 
+using keyed_spawner = caf::actor (*)(caf::actor_system&, key_start&, const keyed_behaviour&);
+
+template <class State>
+caf::actor spawn_keyed(caf::actor_system& system, key_start& start, const keyed_behaviour& behaviour) {
+  return system.spawn<keyed_actor<State>>(std::move(start), behaviour);
+}
+
+[[nodiscard]] consensus::keyed_kind make_keyed_kind(std::string name, const keyed_options& options,
+                                                    const keyed_behaviour& behaviour, keyed_spawner spawn,
+                                                    packed (*default_state)());
+
+using kind_factory =
+    shared_function<consensus::keyed_kind(const services&, const std::string& name, const keyed_options&)>;
+[[nodiscard]] application_part make_keyed_part(const std::string& name, const keyed_options& options,
+                                               const kind_factory& make_kind);
+
+/// Keeps the options from being taken for an argument of the behaviour.
+template <class Argument>
+concept behaviour_argument = !std::is_convertible_v<Argument, keyed_options>;
+
 }  // namespace detail
 
 /// Creates a keyed_kind from a behaviour. `arguments` are copied once, and all actors share that copy.
@@ -159,34 +180,52 @@ template <class State, class... Parameters, class... Arguments>
                                                   caf::behavior (*behaviour)(keyed_actor<State>*,
                                                                              Parameters...),
                                                   Arguments... arguments) {
-  const auto factory = std::make_shared<const typename keyed_actor<State>::behaviour>(
-      [behaviour, ... kept = std::make_shared<detail::lasting_argument<Parameters, Arguments>>(std::move(
-                      arguments))](keyed_actor<State>* self) { return behaviour(self, kept->get()...); });
-  return {std::move(name), options,
-          [factory](caf::actor_system& system, key_start start) -> caf::actor {
-            return system.spawn<keyed_actor<State>>(std::move(start), factory);
-          },
-          [] { return pack(State{}); }};
+  auto start = [behaviour, ... kept = std::make_shared<detail::lasting_argument<Parameters, Arguments>>(
+                               std::move(arguments))](keyed_actor_base* self) {
+    return behaviour(static_cast<keyed_actor<State>*>(self), kept->get()...);
+  };
+  return detail::make_keyed_kind(std::move(name), options, detail::keyed_behaviour::of(std::move(start)),
+                                 detail::spawn_keyed<State>, [] { return pack(State{}); });
 }
 
 /// Defines a service with one actor per key. Each actor runs on one node at a time, and
 /// `names.keyed(name)[key]` refers to it from any node.
 ///
-///     caf::behavior shopping(keyed_actor<cart>* self);
-///     .parts = {keyed_service("cart", shopping)}
+///     caf::behavior shopping(keyed_actor<cart>* self, int items_max);
+///     .parts = {keyed_service("cart", shopping, {.idle = 10min}, 50)}
 ///
-/// The behaviour may take `const services&` as a second parameter. To rename the service, set
-/// keyed_options::former_names.
-template <class State, class... Names>
+/// The behaviour receives the `arguments`, and may take `const services&` as its last parameter. All actors
+/// of a node share one copy of the arguments; `std::ref(variable)` gives the value of an option. To rename
+/// the service, set keyed_options::former_names.
+template <class State, class... Parameters, class... Arguments>
 [[nodiscard]] application_part keyed_service(const std::string& name,
-                                             caf::behavior (*behaviour)(keyed_actor<State>*, Names...),
-                                             const keyed_options& options = {}) {
-  return consensus::keyed_part(
-      name,
-      [=](const services& names) {
-        return keyed_kind_of(name, options, behaviour, std::decay_t<Names>{names}...);
-      },
-      options);
+                                             caf::behavior (*behaviour)(keyed_actor<State>*, Parameters...),
+                                             const keyed_options& options = {}, Arguments... arguments) {
+  static_assert(detail::arguments_fit<sizeof...(Arguments), Parameters...>,
+                "expected one argument for each parameter of the behaviour, except for `self` and for a last "
+                "`const services&`");
+  auto make_kind = [=](const services& names, const std::string& service, const keyed_options& settings) {
+    if constexpr (sizeof...(Parameters) == sizeof...(Arguments))
+      return keyed_kind_of(service, settings, behaviour, arguments...);
+    else
+      return keyed_kind_of(service, settings, behaviour, arguments..., names);
+  };
+  return detail::make_keyed_part(name, options, detail::kind_factory::of(std::move(make_kind)));
+}
+
+/// Does the same for a lambda with captures. The actors of all keys call it concurrently.
+template <detail::behaviour_function Function, class... Arguments>
+[[nodiscard]] application_part keyed_service(const std::string& name, Function behaviour,
+                                             const keyed_options& options = {}, Arguments... arguments) {
+  return keyed_service(name, detail::pointer_to_call<Function>, options, std::move(behaviour),
+                       std::move(arguments)...);
+}
+
+/// Does the same with the default options.
+template <class Behaviour, detail::behaviour_argument First, class... Others>
+[[nodiscard]] application_part keyed_service(const std::string& name, Behaviour behaviour, First first,
+                                             Others... others) {
+  return keyed_service(name, std::move(behaviour), keyed_options{}, std::move(first), std::move(others)...);
 }
 
 }  // namespace bulwark

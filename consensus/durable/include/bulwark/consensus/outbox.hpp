@@ -39,7 +39,8 @@ template <class Message>
 [[nodiscard]] caf::message message_for_outbox(const Message& message) {
   static_assert(declared<Message> && std::is_class_v<Message>,
                 "an outbox takes only structs that are named in BULWARK_MESSAGES");
-  return caf::make_message(message);
+  auto copy = message;
+  return message_from(copy);
 }
 
 }  // namespace bulwark::detail

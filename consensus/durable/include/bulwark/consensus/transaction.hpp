@@ -33,17 +33,9 @@ class transaction {
     using answer = answer_to<Message>;
     static_assert(detail::declared<Message, answer>,
                   "the message or its answer is not declared: name it in BULWARK_MESSAGES");
-    auto call = [*this, key, content = caf::make_message(message)](
-                    const asking& context, const typename later<answer>::taker& callback) {
-      auto request = begin_call(key, content);
-      if (!request) return callback(std::move(request.error()));
-      detail::ask_with<answer>(key, duration::max(), *request)
-          .start(context, [*this, callback](caf::expected<answer> result) {
-            end_call(result ? caf::error{} : result.error());
-            callback(std::move(result));
-          });
-    };
-    return later<answer>{std::move(call), false};
+    auto copy = message;
+    return {detail::yielding_its_type{},
+            call(key, detail::message_from(copy), detail::request_answer<answer>)};
   }
 
   /// Sends a message to any key if and only if the transaction commits. The receiver handles it exactly once.
@@ -63,8 +55,8 @@ class transaction {
   }
 
  private:
-  [[nodiscard]] caf::expected<caf::message> begin_call(const caf::actor& key, caf::message content) const;
-  void end_call(const caf::error& error) const;
+  [[nodiscard]] detail::untyped_task call(const caf::actor& key, const caf::message& content,
+                                          detail::request_function send) const;
   void add_to_outbox(const std::function<consensus::keys::outgoing(caf::actor_system&)>& make_entry) const;
 
   std::shared_ptr<detail::transaction_attempt> attempt_;
@@ -96,16 +88,11 @@ using transaction_result = typename brought<std::invoke_result_t<const Body&, co
 
 template <class Body>
 transaction_body erase_body(Body body) {
-  return [body = std::move(body)](const transaction& current) {
-    return call_for_later(body, current).then([](const transaction_result<Body>& value) {
-      return pack_result(value);
-    });
+  auto call = [body = std::move(body)](const transaction& current) {
+    return call_for_later(body, current).untyped();
   };
-}
-
-template <class Result>
-later<Result> with_result_type(const later<packed>& future) {
-  return future.then([](const packed& value) { return read_result<Result>(value); });
+  return with_packed_result(shared_function<untyped_task(const transaction&)>::of(std::move(call)),
+                            packing_step<transaction_result<Body>>);
 }
 
 }  // namespace detail
@@ -120,7 +107,7 @@ auto transact(const services& names, const std::string& name, const std::vector<
               const transaction_options& options = {}) {
   return detail::with_result_type<detail::transaction_result<Body>>(
       detail::run_transaction({names, name, keys, detail::erase_body(std::move(body)), options}));
-}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function frees it
+}
 
 /// Works like transact() for a body that changes nothing. It sees up to 1024 keys as of one moment.
 template <class Body>
@@ -130,6 +117,6 @@ auto transact_read_only(const services& names, const std::vector<caf::actor>& ke
              detail::run_transaction(
                  {names, std::nullopt, keys, detail::erase_body(std::move(body)), options}))
       .reads_only();
-}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function frees it
+}
 
 }  // namespace bulwark

@@ -74,7 +74,8 @@ template <class Input, class... Signals, class Function>
       return detail::pack_result(function(flow, flow.read<Input>(input)));
     }
   };
-  return {detail::workflow_types_for<Input, Signals...>(), options, run};
+  return {detail::workflow_types_for<Input, Signals...>(), options,
+          detail::shared_function<packed(workflow&, const packed&)>::of(run)};
 }
 
 namespace consensus {

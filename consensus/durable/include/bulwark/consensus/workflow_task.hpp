@@ -71,10 +71,9 @@ struct [[nodiscard]] workflow_task {
 template <class Function>
 auto step_task(const std::string& name, Function function, const step_options& options = {}) {
   using result = typename detail::brought<std::invoke_result_t<const Function&>>::type;
-  const auto step = [function = std::move(function)] {
-    return detail::call_for_later(function).then(
-        [](const result& value) { return detail::pack_result(value); });
-  };
+  auto call = [function = std::move(function)] { return detail::call_for_later(function).untyped(); };
+  const auto step = detail::with_packed_result(
+      detail::shared_function<detail::untyped_task()>::of(std::move(call)), detail::packing_step<result>);
   return workflow_task<result>{{{consensus::workflows::entry_kind::step, name}, step, options}};
 }
 
@@ -86,7 +85,7 @@ auto transaction_task(const std::string& name, const std::vector<caf::actor>& ke
        .keys = keys,
        .body = detail::erase_body(std::move(body)),
        .transaction = options}};
-}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function frees it
+}
 
 template <class Message>
 workflow_task<answer_to<Message>> call_task(const caf::actor& key, const Message& message,

@@ -50,8 +50,7 @@ template <class Message>
 later<bulwark::answer_to<Message>> call_key(const keyed_ref& keys, std::string_view key,
                                             const http_call& call, Message message) {
   if (call.idempotency_key.empty()) return ask_key(keys, key, offer_limit, std::move(message));
-  return consensus::once::decoded<Message>(
-      call_key_once(keys, key, call, caf::make_message(std::move(message))));
+  return consensus::once::decoded<Message>(call_key_once(keys, key, call, message_from(message)));
 }
 
 template <class Message, class... Commands>

@@ -5,6 +5,7 @@
 
 #include "bulwark/actors/handlers.hpp"
 #include "bulwark/actors/refuse.hpp"
+#include "bulwark/actors/shared_function.hpp"
 #include "bulwark/consensus/key_scan.hpp"
 #include "bulwark/parts/http_front.hpp"
 #include "bulwark/parts/rest_endpoint.hpp"
@@ -35,21 +36,19 @@ struct result_traits<http_answer> {
   static http_answer convert(const http_answer& value) { return value; }
 };
 
+using response_function = http_answer (*)(const void* result);
+
 template <class T>
-caf::expected<http_answer> convert_or_fail(const T& result, json_style style) try {
-  return style.apply([&] { return result_traits<T>::convert(result); });
-} catch (...) {
-  return error_of_exception(std::current_exception());
+http_answer response_for(const void* result) {
+  return result_traits<T>::convert(*static_cast<const T*>(result));
 }
+
+later<http_answer> respond_with(const detail::untyped_task& task, response_function convert,
+                                json_style style);
 
 template <class T>
 later<http_answer> respond_with(const later<T>& task, json_style style = {}) {
-  return later<http_answer>{[task, style](const asking& context, const later<http_answer>::taker& callback) {
-    task.start(context, [callback, style](const caf::expected<T>& result) {
-      if (!result) return callback(result.error());
-      callback(convert_or_fail(*result, style));
-    });
-  }};
+  return respond_with(task.untyped(), response_for<T>, style);
 }
 
 template <class Parameter>
@@ -63,6 +62,53 @@ decltype(auto) argument_for(const request& call) {
 /// Returns a factory that ignores its node.
 [[nodiscard]] std::function<endpoint::handler(const services&)> on_every_node(endpoint::handler handler);
 
+/// Describes what a route takes and returns. `message_schema` is null if it takes no message.
+struct route_types {
+  json_value (*message_schema)();
+  json_value (*answer_schema)();
+  response_function convert;
+};
+
+template <class Message, class Result>
+constexpr route_types types_of_route() {
+  if constexpr (std::is_same_v<Message, request>)
+    return {nullptr, result_traits<Result>::schema, response_for<Result>};
+  else
+    return {result_traits<Message>::schema, result_traits<Result>::schema, response_for<Result>};
+}
+
+using route_function = detail::shared_function<detail::untyped_task(const request&)>;
+[[nodiscard]] endpoint function_route(const std::string& pattern, const route_types& types,
+                                      const route_function& function);
+
+/// Describes a route that passes its message to an actor.
+struct message_route {
+  route_types types;
+  caf::message (*read)(const http_call& call);
+  detail::request_function send;
+};
+
+template <class Message>
+caf::message read_message(const http_call& call) {
+  auto message = detail::message_in<Message>(call);
+  return detail::message_from(message);
+}
+
+template <class Message>
+constexpr message_route route_of_message() {
+  static_assert(detail::declared<Message, answer_to<Message>>,
+                "the message or its answer is not declared: name it in BULWARK_MESSAGES");
+  return {types_of_route<Message, answer_to<Message>>(), read_message<Message>,
+          detail::request_answer<answer_to<Message>>};
+}
+
+/// `unpack_answer` reads the reply that is stored for an idempotency key.
+[[nodiscard]] endpoint keyed_route(const std::string& pattern, const std::string& service_name,
+                                   const std::string& key, const message_route& route,
+                                   detail::untyped_task::conversion unpack_answer);
+[[nodiscard]] endpoint service_route(const std::string& pattern, const std::string& service_name,
+                                     const message_route& route);
+
 template <class Handler, class Result, class... Parameters>
 endpoint make_route(const std::string& pattern, const Handler& handler,
                     std::function<Result(Parameters...)>*) {
@@ -71,14 +117,11 @@ endpoint make_route(const std::string& pattern, const Handler& handler,
   static_assert(
       (has_message + ... + std::is_same_v<std::decay_t<Parameters>, request>) == sizeof...(Parameters),
       "a handler takes a message, a `const rest::request&`, or both in this order");
-  const auto run = [handler](const request& call) {
-    return respond_with(detail::call_for_later(handler, argument_for<std::decay_t<Parameters>>(call)...),
-                        call.style);
+  auto run = [handler](const request& call) {
+    return detail::call_for_later(handler, argument_for<std::decay_t<Parameters>>(call)...).untyped();
   };
-  endpoint::definition defined{
-      pattern, {}, result_traits<typename detail::brought<Result>::type>::schema, on_every_node(run)};
-  if constexpr (has_message) defined.message_schema = result_traits<message>::schema;
-  return endpoint{std::move(defined)};
+  return function_route(pattern, types_of_route<message, typename detail::brought<Result>::type>(),
+                        route_function::of(std::move(run)));
 }
 
 struct event_type {
@@ -113,31 +156,14 @@ template <class Handler>
 template <class Message>
 [[nodiscard]] endpoint keyed(const std::string& pattern, const std::string& service_name,
                              const std::string& key = "{key}") {
-  const auto make_handler = [=](const services& names) -> endpoint::handler {
-    return [key, actors = names.keyed(service_name)](const request& call) {
-      return internal::respond_with(
-          detail::call_key(actors, call.expand(key), call, detail::message_in<Message>(call)), call.style);
-    };
-  };
-  endpoint::definition defined{pattern, internal::result_traits<Message>::schema,
-                               internal::result_traits<answer_to<Message>>::schema, make_handler, key};
-  defined.resource = "/keyed/" + service_name;
-  return endpoint{std::move(defined)}.deduplicates();
+  return internal::keyed_route(pattern, service_name, key, internal::route_of_message<Message>(),
+                               consensus::once::answer_unpacker<answer_to<Message>>());
 }
 
 /// Sends the message to an instance of a service, preferably on this node.
 template <class Message>
 [[nodiscard]] endpoint service(const std::string& pattern, const std::string& service_name) {
-  const auto make_handler = [=](const services& names) -> endpoint::handler {
-    return [router = detail::offered_router(names, service_name)](const request& call) {
-      return internal::respond_with(ask(router, detail::offer_limit, detail::message_in<Message>(call)),
-                                    call.style);
-    };
-  };
-  endpoint::definition defined{pattern, internal::result_traits<Message>::schema,
-                               internal::result_traits<answer_to<Message>>::schema, make_handler, ""};
-  defined.resource = "/services/" + service_name;
-  return endpoint{std::move(defined)};
+  return internal::service_route(pattern, service_name, internal::route_of_message<Message>());
 }
 
 /// Responds with a page of scan_keys(), for the query parameters `prefix`, `after` and `limit`.

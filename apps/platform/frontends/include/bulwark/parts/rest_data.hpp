@@ -63,9 +63,9 @@ template <class T>
                                                 detail::message_in<item_range>(call)),
                                   call.style);
   };
-  endpoint::definition defined{pattern, internal::result_traits<item_range>::schema,
-                               internal::result_traits<item_page<T>>::schema, internal::on_every_node(read),
-                               key};
+  endpoint::definition defined{
+      pattern, internal::result_traits<item_range>::schema, internal::result_traits<item_page<T>>::schema,
+      internal::on_every_node(detail::shared_function<later<http_answer>(const request&)>::of(read)), key};
   defined.resource = "/keyed/" + service_name;
   return endpoint{std::move(defined)};
 }

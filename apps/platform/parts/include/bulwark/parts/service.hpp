@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/behaviour_function.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/supervision/actor_child.hpp"
 
@@ -29,6 +30,13 @@ template <class Self, class... Parameters, class... Arguments>
     else
       return std::vector{published(names, instance, actor_child(name, behaviour, arguments..., names))};
   }};
+}
+
+/// Does the same for a lambda with captures. Each incarnation of the actor has its own copy.
+template <detail::behaviour_function Function, class... Arguments>
+[[nodiscard]] application_part service(std::string name, Function behaviour, Arguments... arguments) {
+  return service(std::move(name), detail::pointer_to_call<Function>, std::move(behaviour),
+                 std::move(arguments)...);
 }
 
 /// Declares a T that is replicated on all nodes; see consensus::replicate(). `names.whereis(name)` finds it.
