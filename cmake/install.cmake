@@ -20,7 +20,7 @@ if(BULWARK_BACKTRACE_HEADER)
   string(APPEND link_line "-lbacktrace ")
 endif()
 # What bulwark::program consists of; by the CMake package only.
-foreach(name IN ITEMS kv_core kv os net cluster platform parts backups assembly node command_line program program_without_store)
+foreach(name IN ITEMS kv_core kv os net cluster platform client parts backups assembly node command_line program program_without_store)
   if(TARGET bulwark_${name})
     list(APPEND libraries bulwark_${name})
   endif()

@@ -259,11 +259,36 @@ bulwark_library(platform COLD
     dashboard/page_tokens.cpp
     dashboard/status_collector.cpp)
 
+# Lets another program call a cluster. It has what HTTP clients and frontends share, and links no storage.
+bulwark_library(client
+  DEPENDS bulwark::supervision
+  PRIVATE_DEPENDS ${internals} bulwark::net OpenSSL::SSL OpenSSL::Crypto ${ZLIB_LIBRARIES}
+  PCH <caf/all.hpp>
+  HEADERS
+    frontends/client/include/bulwark/client.hpp
+    frontends/include/bulwark/parts/http_client.hpp
+    frontends/include/bulwark/parts/http_headers.hpp
+  SOURCES
+    frontends/client/call_retries.cpp
+    frontends/client/cluster_client.cpp
+    frontends/client/connection_pool.cpp
+    frontends/client/gzip.cpp
+    frontends/client/http_exchange.cpp
+    frontends/client/node_rotation.cpp
+    frontends/client/parsed_url.cpp
+    frontends/client/response_rules.cpp
+    frontends/client/route_request.cpp
+    frontends/http_headers.cpp
+    frontends/json_text.cpp
+    frontends/routing/url_path.cpp
+    frontends/unknown_fields.cpp
+    frontends/url_text.cpp)
+
 bulwark_library(parts
   UNITY_GROUPS "^parts/" "keys/" "external/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
-  DEPENDS bulwark::durable
+  DEPENDS bulwark::client bulwark::durable
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform bulwark::rocks_engine OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
-    ${BULWARK_CCTZ_LIBRARY} ${ZLIB_LIBRARIES}
+    ${BULWARK_CCTZ_LIBRARY}
   PCH <caf/all.hpp>
   HEADERS
     frontends/include/bulwark/parts/front_options.hpp
@@ -271,8 +296,6 @@ bulwark_library(parts
     frontends/include/bulwark/parts/http_offer.hpp
     frontends/include/bulwark/parts/http_routes.hpp
     frontends/include/bulwark/parts/line_front.hpp
-    frontends/include/bulwark/parts/http_client.hpp
-    frontends/include/bulwark/parts/http_headers.hpp
     frontends/include/bulwark/parts/rest.hpp
     frontends/include/bulwark/parts/rest_data.hpp
     frontends/include/bulwark/parts/rest_endpoint.hpp
@@ -294,23 +317,14 @@ bulwark_library(parts
     frontends/http_offers.cpp
     frontends/http_routes.cpp
     frontends/http_spans.cpp
-    frontends/json_text.cpp
     frontends/line_front.cpp
     frontends/routing_connection.cpp
     frontends/sealed_responses.cpp
     frontends/simulated_front.cpp
     frontends/stored_responses.cpp
-    frontends/unknown_fields.cpp
     frontends/cors.cpp
-    frontends/http_headers.cpp
     frontends/openapi.cpp
-    frontends/url_text.cpp
-    frontends/client/connection_pool.cpp
-    frontends/client/gzip.cpp
     frontends/client/http_client.cpp
-    frontends/client/http_exchange.cpp
-    frontends/client/parsed_url.cpp
-    frontends/client/response_rules.cpp
     frontends/rest/endpoint.cpp
     frontends/rest/events.cpp
     frontends/rest/field_binding.cpp
@@ -327,7 +341,6 @@ bulwark_library(parts
     frontends/routing/path_pattern.cpp
     frontends/routing/route_policy.cpp
     frontends/routing/route_table.cpp
-    frontends/routing/url_path.cpp
     frontends/streams/event_stream.cpp
     frontends/streams/stream_hub.cpp
     frontends/streams/streamed_body.cpp

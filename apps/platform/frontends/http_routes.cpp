@@ -23,6 +23,7 @@
 #include "routing/route_policy.hpp"
 #include "routing/route_table.hpp"
 #include "stored_responses.hpp"
+#include "unknown_fields.hpp"
 #include "url_text.hpp"
 
 namespace bulwark {
@@ -254,6 +255,21 @@ later<http_answer> http_routes::answer(const http_request& request) const {
     });
   auto* const meter = meters_[static_cast<std::size_t>(match.found - table_->entries().data())];
   return measured(std::move(work), span, meter, {&route, request.method == "HEAD", request.uses_tls});
+}
+
+http_route ignoring_unknown_fields(http_route route) {
+  const auto make_lenient = [&](auto& handler) {
+    if (!handler) return;
+    handler = [strict = std::move(handler), schema = route.request_schema](http_call call) {
+      drop_unknown_fields(call.body, &schema);
+      return strict(call);
+    };
+  };
+  // The schema also covers handlers that ignore the style, but it ends at a certain depth.
+  route.style.ignores_unknown_fields = true;
+  make_lenient(route.call);
+  make_lenient(route.respond);
+  return route;
 }
 
 }  // namespace bulwark

@@ -3,7 +3,6 @@
 #include <string_view>
 #include <utility>
 
-#include "bulwark/parts/http_routes.hpp"
 #include "unknown_fields.hpp"
 
 namespace bulwark {
@@ -48,21 +47,6 @@ void drop_unknown_fields(json_value& value, const json_value* schema) {
     for (auto& entry : *members)
       drop_unknown_fields(entry.value, find_member(*schema, "additionalProperties"));
   }
-}
-
-http_route ignoring_unknown_fields(http_route route) {
-  const auto make_lenient = [&](auto& handler) {
-    if (!handler) return;
-    handler = [strict = std::move(handler), schema = route.request_schema](http_call call) {
-      drop_unknown_fields(call.body, &schema);
-      return strict(call);
-    };
-  };
-  // The schema also covers handlers that ignore the style, but it ends at a certain depth.
-  route.style.ignores_unknown_fields = true;
-  make_lenient(route.call);
-  make_lenient(route.respond);
-  return route;
 }
 
 }  // namespace bulwark

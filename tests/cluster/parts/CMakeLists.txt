@@ -52,6 +52,11 @@ foreach(script web web_client web_export web_proxy web_standards)
 endforeach()
 bulwark_tests_need(web_nodes)
 
+bulwark_program(client_nodes DEPENDS bulwark::program_without_store SOURCES client_nodes.cpp PCH <caf/all.hpp>)
+bulwark_program(client_calls DEPENDS bulwark::client GTest::gmock SOURCES client_calls.cpp PCH <caf/all.hpp>)
+bulwark_unittest_cases(parts.client client.py TIMEOUT 600 ENVIRONMENT NODES=$<TARGET_FILE:client_nodes> CALLS=$<TARGET_FILE:client_calls>)
+bulwark_tests_need(client_nodes client_calls)
+
 bulwark_program(isolated_nodes DEPENDS bulwark::program_without_store SOURCES isolated_nodes.cpp)
 target_include_directories(isolated_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
 target_compile_options(isolated_nodes PRIVATE -O0 -g1)  # Crash reports need the lines.

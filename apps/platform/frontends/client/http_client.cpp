@@ -13,7 +13,6 @@
 #include "bulwark/actors/tracing.hpp"
 #include "frontends/http_spans.hpp"
 #include "frontends/json_text.hpp"
-#include "frontends/unknown_fields.hpp"
 #include "frontends/url_text.hpp"
 #include "http_exchange.hpp"
 #include "parsed_url.hpp"
@@ -99,12 +98,6 @@ call_verdict verdict_on_status(const caf::expected<incoming_response>& response)
                                 : verdict_on(fronts::error_of_status(*response, {}));
 }
 
-bool fits_into_header(unsigned char byte) { return (byte >= ' ' && byte != 0x7f) || byte == '\t'; }
-
-void add_unless_set(http_headers& headers, const std::string& name, const std::string& value) {
-  if (!value.empty() && headers.value_of(name).empty()) headers.emplace_back(name, value);
-}
-
 }  // namespace
 
 http_client::http_client() {
@@ -130,12 +123,7 @@ http_client http_client::with_policy(const call_policy& policy) const {
 
 later<incoming_response> http_client::send(outgoing_request request) const try {
   const fronts::parsed_url url{request.url};
-  add_unless_set(request.headers, "User-Agent", "bulwark");
-  add_unless_set(request.headers, "Idempotency-Key",
-                 fronts::percent_encode(request.idempotency_key, fits_into_header));
-  if (!request.body.empty()) add_unless_set(request.headers, "Content-Type", "application/json");
-  if (!detail::is_http_token(request.method)) throw std::invalid_argument{"the method is invalid"};
-  if (const auto problem = request.headers.validate(); !problem.empty()) throw std::invalid_argument{problem};
+  fronts::complete_headers(request);
   const auto launch = [transmit = transport_, request, url](asking context,
                                                             const later<incoming_response>::taker& callback) {
     const auto remaining = detail::time_for_step(context, request.timeout);
@@ -145,7 +133,7 @@ later<incoming_response> http_client::send(outgoing_request request) const try {
     attempt.timeout = *remaining;
     const request_tracing::span span{context.trace, request_tracing::span_kind::client};
     context.trace = span.context();
-    add_unless_set(attempt.headers, "traceparent", context.trace.traceparent());
+    fronts::add_unless_set(attempt.headers, "traceparent", context.trace.traceparent());
     transmit(attempt).start(
         context, [callback, url, span, method = request.method,
                   accepts_any = request.accepts_any_status](caf::expected<incoming_response> response) {
@@ -178,18 +166,6 @@ std::string http_client::json_body(const json_value& value) { return json_text_o
 std::string http_client::escape(std::string_view text) {
   if (text == "." || text == "..") return fronts::percent_encode(text, [](unsigned char) { return false; });
   return fronts::percent_encode(text, fronts::is_unreserved);
-}
-
-json_value http_client::read_known_fields(const std::string& body, const json_value& schema) {
-  json_value value;
-  try {
-    value = read_json(body);
-  } catch (const json_mismatch&) {
-    throw json_mismatch{
-        "it is not valid JSON"};  // The parser's message quotes the body, which may hold a secret.
-  }
-  drop_unknown_fields(value, &schema);
-  return value;
 }
 
 }  // namespace bulwark

@@ -19,6 +19,8 @@ namespace {
 
 constexpr std::uint32_t response_header_bytes_max = 32u << 10;
 
+bool fits_into_header(unsigned char byte) { return (byte >= ' ' && byte != 0x7f) || byte == '\t'; }
+
 /// A caller who chooses the codings gets the body as it was sent. A range of gzip data would be unreadable.
 bool asks_for_gzip(const outgoing_request& request) {
   return request.headers.value_of("Accept-Encoding").empty() && request.headers.value_of("Range").empty() &&
@@ -242,6 +244,19 @@ class http_exchange : public std::enable_shared_from_this<http_exchange> {
 };
 
 }  // namespace
+
+void add_unless_set(http_headers& headers, const std::string& name, const std::string& value) {
+  if (!value.empty() && headers.value_of(name).empty()) headers.emplace_back(name, value);
+}
+
+void complete_headers(outgoing_request& request) {
+  add_unless_set(request.headers, "User-Agent", "bulwark");
+  add_unless_set(request.headers, "Idempotency-Key",
+                 percent_encode(request.idempotency_key, fits_into_header));
+  if (!request.body.empty()) add_unless_set(request.headers, "Content-Type", "application/json");
+  if (!detail::is_http_token(request.method)) throw std::invalid_argument{"the method is invalid"};
+  if (const auto problem = request.headers.validate(); !problem.empty()) throw std::invalid_argument{problem};
+}
 
 void start_exchange(const std::shared_ptr<connection_pool>& pool, const outgoing_request& request,
                     exchange_callback callback) {

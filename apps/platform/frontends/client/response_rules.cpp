@@ -9,7 +9,9 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/unix_time.hpp"
+#include "frontends/json_text.hpp"
 #include "frontends/routing/url_path.hpp"
+#include "frontends/unknown_fields.hpp"
 #include "frontends/url_text.hpp"
 #include "parsed_url.hpp"
 
@@ -24,21 +26,6 @@ std::optional<std::int64_t> unix_seconds_in(std::string_view date) {
     if (std::tm parts{}; input >> std::get_time(&parts, format)) return ::timegm(&parts);
   }
   return std::nullopt;
-}
-
-std::chrono::seconds retry_after(const http_headers& headers) {
-  const auto field = headers.value_of("Retry-After");
-  if (field.empty()) return {};
-  // Some servers send a fraction, which is rounded up.
-  if (field.find_first_not_of("0123456789.") == std::string_view::npos) {
-    std::uint32_t whole = field.starts_with('.') ? 0 : UINT32_MAX;
-    std::from_chars(field.data(), field.data() + field.size(), whole);
-    const bool has_fraction = field.find_first_not_of(".0", field.find('.')) != std::string_view::npos;
-    return std::chrono::seconds{std::int64_t{whole} + (has_fraction ? 1 : 0)};
-  }
-  // The server's own clock counts, because it may differ from this one.
-  const auto now = unix_seconds_in(headers.value_of("Date")).value_or(unix_ms() / 1000);
-  return std::chrono::seconds{unix_seconds_in(field).value_or(now) - now};
 }
 
 /// Resolves a reference by RFC 3986, section 5.2. Throws std::invalid_argument.
@@ -63,6 +50,21 @@ parsed_url resolve_location(const parsed_url& base, std::string_view location) {
 }
 
 }  // namespace
+
+std::chrono::seconds retry_after(const http_headers& headers) {
+  const auto field = headers.value_of("Retry-After");
+  if (field.empty()) return {};
+  // Some servers send a fraction, which is rounded up.
+  if (field.find_first_not_of("0123456789.") == std::string_view::npos) {
+    std::uint32_t whole = field.starts_with('.') ? 0 : UINT32_MAX;
+    std::from_chars(field.data(), field.data() + field.size(), whole);
+    const bool has_fraction = field.find_first_not_of(".0", field.find('.')) != std::string_view::npos;
+    return std::chrono::seconds{std::int64_t{whole} + (has_fraction ? 1 : 0)};
+  }
+  // The server's own clock counts, because it may differ from this one.
+  const auto now = unix_seconds_in(headers.value_of("Date")).value_or(unix_ms() / 1000);
+  return std::chrono::seconds{unix_seconds_in(field).value_or(now) - now};
+}
 
 caf::error error_of_status(const incoming_response& response, const std::string& origin) {
   const auto status = response.status;
@@ -107,3 +109,19 @@ std::optional<outgoing_request> redirected(outgoing_request request, const incom
 }
 
 }  // namespace bulwark::fronts
+
+namespace bulwark {
+
+json_value detail::read_known_fields(const std::string& body, const json_value& schema) {
+  json_value value;
+  try {
+    value = read_json(body);
+  } catch (const json_mismatch&) {
+    throw json_mismatch{
+        "it is not valid JSON"};  // The parser's message quotes the body, which may hold a secret.
+  }
+  drop_unknown_fields(value, &schema);
+  return value;
+}
+
+}  // namespace bulwark

@@ -8,6 +8,9 @@
 /// Decides what a response means for the client, by RFC 9110.
 namespace bulwark::fronts {
 
+/// Returns zero if the header is missing or invalid, and less for a date in the past.
+[[nodiscard]] std::chrono::seconds retry_after(const http_headers& headers);
+
 /// Returns the error for a status other than 2xx. It carries the response's Retry-After.
 [[nodiscard]] caf::error error_of_status(const incoming_response& response, const std::string& origin);
 

@@ -38,6 +38,13 @@ struct incoming_response {
   http_headers headers{};
 };
 
+namespace detail {
+inline constexpr json_style response_style{
+    .ignores_unknown_fields = true, .quotes_64_bit_integers = true, .reads_irregular_values = true};
+/// Throws json_mismatch.
+[[nodiscard]] json_value read_known_fields(const std::string& body, const json_value& schema);
+}  // namespace detail
+
 /// Calls HTTP and HTTPS servers without blocking; see docs/http-client.md. It is thread-safe. Copies share
 /// their connections, as do all default-constructed clients.
 class http_client {
@@ -68,8 +75,8 @@ class http_client {
       const auto result = call.then([](const incoming_response& response) -> caf::expected<Answer> {
         try {
           static const auto schema = json_schema<Answer>();
-          return response_style.apply(
-              [&] { return from_json<Answer>(read_known_fields(response.body, schema)); });
+          return detail::response_style.apply(
+              [&] { return from_json<Answer>(detail::read_known_fields(response.body, schema)); });
         } catch (const json_mismatch& problem) {
           return caf::make_error(caf::sec::unexpected_response,
                                  std::string{"the response does not match its type: "} + problem.what());
@@ -93,11 +100,7 @@ class http_client {
   [[nodiscard]] static std::string escape(std::string_view text);
 
  private:
-  static constexpr json_style response_style{
-      .ignores_unknown_fields = true, .quotes_64_bit_integers = true, .reads_irregular_values = true};
-
   later<done> send_without_answer(const outgoing_request& request) const;
-  [[nodiscard]] static json_value read_known_fields(const std::string& body, const json_value& schema);
 
   transport transport_;
   std::vector<call_policy> policies_;  ///< The first one is the outermost.

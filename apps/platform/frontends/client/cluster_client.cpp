@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/client.hpp"
+#include "node_rotation.hpp"
+#include "route_request.hpp"
+
+namespace bulwark {
+
+cluster_client::cluster_client(client_options options)
+    : nodes_{std::make_shared<detail::node_rotation>(std::move(options))} {}
+
+incoming_response cluster_client::send(const std::string& route, const std::string& body,
+                                       const call_options& options) const {
+  auto request = fronts::request_for_route({route}, options);
+  request.body = body;
+  if (!body.empty() && request.headers.value_of("Content-Type").empty())
+    request.headers.emplace_back("Content-Type", "application/octet-stream");
+  return nodes_->send(route, std::move(request), options);
+}
+
+void cluster_client::run_untyped(const detail::untyped_call& request, const call_options& options) const {
+  const auto response = nodes_->send(request.route, fronts::request_for_route(request, options), options);
+  if (!request.read_answer) return;
+  try {
+    detail::response_style.apply([&] {
+      constexpr int schema_depth = 6;
+      request.read_answer(detail::read_known_fields(response.body, request.answer_schema(schema_depth)));
+    });
+  } catch (const json_mismatch& problem) {
+    call_failed failure{
+        request.route + " has succeeded, but its response does not match its type: " + problem.what(),
+        request_outcome::unknown};
+    failure.status = response.status;
+    throw std::move(failure);
+  }
+}
+
+std::string cluster_client::offered_route(std::string_view kind, const std::string& service,
+                                          std::string_view message, const std::string* key) {
+  auto route = "POST /" + std::string{kind} + '/' + fronts::encoded_segment(service) + '/';
+  if (key) route += fronts::encoded_segment(*key) + '/';
+  return route + std::string{message};
+}
+
+}  // namespace bulwark
