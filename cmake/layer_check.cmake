@@ -78,7 +78,7 @@ check_room(consensus/placement "consensus/core|actors/core" TRUE)
 include("${CMAKE_CURRENT_LIST_DIR}/topic_check.cmake")
 check_topics(apps ROOTS platform
   ORDER platform/os platform/net platform/admin platform/launcher platform/node platform/enrollment platform/dashboard platform/frontends
-    platform/cli platform/parts platform/backups/store platform/backups/archive platform/backups/node platform/backups/commands kv load bulwark bench examples)
+    platform/cli platform/logins platform/parts platform/backups/store platform/backups/archive platform/backups/node platform/backups/commands kv load bulwark bench examples)
 check_topics(consensus ROOTS durable SHARED replica/actor_base.hpp
   ORDER core placement include log replica replicated membership node groups durable/core durable/storage durable/include durable/responses durable/lease durable/partitions durable/jobs durable/topics durable/keyed
     durable/transactions durable/workflows durable/migration durable/backup durable)

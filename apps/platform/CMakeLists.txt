@@ -3,6 +3,7 @@
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
 find_package(BulwarkCctz REQUIRED)
 find_package(BulwarkRocksDB REQUIRED)
+find_package(BulwarkSodium REQUIRED)
 find_package(BulwarkZstd REQUIRED)
 find_package(CAF REQUIRED COMPONENTS core io)
 find_package(CLI11 2.1 REQUIRED)
@@ -285,10 +286,10 @@ bulwark_library(client
     frontends/url_text.cpp)
 
 bulwark_library(parts
-  UNITY_GROUPS "^parts/" "keys/" "external/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
+  UNITY_GROUPS "^parts/" "keys/" "external/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/" "logins/"
   DEPENDS bulwark::client bulwark::durable
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform bulwark::rocks_engine OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
-    ${BULWARK_CCTZ_LIBRARY}
+    ${BULWARK_CCTZ_LIBRARY} ${BULWARK_SODIUM_LIBRARY}
   PCH <caf/all.hpp>
   HEADERS
     frontends/include/bulwark/parts/front_options.hpp
@@ -299,6 +300,8 @@ bulwark_library(parts
     frontends/include/bulwark/parts/rest.hpp
     frontends/include/bulwark/parts/rest_data.hpp
     frontends/include/bulwark/parts/rest_endpoint.hpp
+    logins/include/bulwark/parts/jwt.hpp
+    logins/include/bulwark/parts/passwords.hpp
     parts/include/bulwark/parts/durable_jobs.hpp
     parts/include/bulwark/parts/durable_workflows.hpp
     parts/include/bulwark/parts/external_program.hpp
@@ -345,6 +348,12 @@ bulwark_library(parts
     frontends/streams/stream_hub.cpp
     frontends/streams/streamed_body.cpp
     frontends/streams/websocket_stream.cpp
+    logins/jwt.cpp
+    logins/key_refresh.cpp
+    logins/key_source.cpp
+    logins/passwords.cpp
+    logins/signed_token.cpp
+    logins/signing_keys.cpp
     parts/admin_service.cpp
     parts/external/external_program.cpp
     parts/external/json_lines_protocol.cpp
@@ -369,6 +378,7 @@ bulwark_library(parts
     parts/workflow_admin.cpp
     parts/workflow_json.cpp
     parts/workflow_routes.cpp)
+target_include_directories(bulwark_parts SYSTEM PRIVATE "${BULWARK_SODIUM_HEADERS}")
 
 # Continuous backups, and their commands. backups/README.md explains them.
 bulwark_library(backups COLD
