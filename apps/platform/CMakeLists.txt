@@ -307,6 +307,7 @@ bulwark_library(parts
     parts/include/bulwark/parts/external_program.hpp
     parts/include/bulwark/parts/isolated_service.hpp
     parts/include/bulwark/parts/call_policies.hpp
+    parts/include/bulwark/parts/parts_from_options.hpp
     parts/include/bulwark/parts/schedule_options.hpp
     parts/include/bulwark/parts/schedules.hpp
     parts/include/bulwark/parts/service.hpp
@@ -366,6 +367,7 @@ bulwark_library(parts
     parts/keys/value_from_json.cpp
     parts/outbox_admin.cpp
     parts/part_operations.cpp
+    parts/parts_from_options.cpp
     parts/reminder_admin.cpp
     parts/schedules/cron.cpp
     parts/schedules/schedule_admin.cpp

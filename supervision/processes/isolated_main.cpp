@@ -29,6 +29,7 @@ namespace {
 
 constinit int own_crash_record = -1;
 constinit isolated_host* own_host = nullptr;
+constinit thread_local bool allows_late_definitions = false;
 
 void write_address(wire_writer& out, std::uintptr_t address) {
   const auto code = crashes::portable_address(address);
@@ -167,6 +168,24 @@ void run_if_isolated_with(isolation_hooks hooks) {
   run_isolated(socket, setup.hooks);
 }
 
+void with_late_definitions(const std::function<void()>& define) {
+  auto& setup = isolation_setup::of_process();
+  std::unique_lock guard{setup.mutex};
+  const auto earlier = setup.definitions;
+  const bool was_allowed = std::exchange(allows_late_definitions, setup.hooks.prepare != nullptr);
+  guard.unlock();
+  try {
+    define();
+  } catch (...) {
+    // The caller may try again, and its definitions must then get the numbers that they have in a child.
+    guard.lock();
+    setup.definitions = earlier;
+    allows_late_definitions = was_allowed;
+    throw;
+  }
+  allows_late_definitions = was_allowed;
+}
+
 std::stop_token cancellation_of(service_actor& self) {
   return own_host->cancellation_of(self.current_message_id());
 }
@@ -183,7 +202,7 @@ std::string detail::define_isolated(const std::string& name,
                                     std::function<caf::actor(const isolated_start&)> spawn) {
   auto& setup = child_processes::isolation_setup::of_process();
   const std::lock_guard guard{setup.mutex};
-  if (setup.is_complete) return {};
+  if (setup.is_complete && !child_processes::allows_late_definitions) return {};
   auto definition = name + '#' + std::to_string(setup.definitions.size() + 1);
   setup.definitions.emplace(definition, std::move(spawn));
   return definition;

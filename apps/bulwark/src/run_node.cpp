@@ -122,6 +122,7 @@ class node_run {
     facts_->incarnation = draw_incarnation();
     facts_->is_supervised = options.is_supervised;
     facts_->is_restart = is_restart;
+    facts_->app_version = app.version;
     if (cluster::launcher_link::of_process().exists())
       facts_->launched_nodes = static_cast<std::uint32_t>(options.peers.size() + 1);
     facts_->started = clock::now();

@@ -240,7 +240,13 @@ cluster_view observe(const cluster_directory& directory, std::chrono::millisecon
 
 std::string ps_table(const cluster_view& view, bool colour) {
   using align = table::align;
-  const auto fields = ps_fields();
+  auto fields = ps_fields();
+  std::erase_if(fields, [&](const status_field& listed) {
+    const auto lacks_value = [&](const node_view& node) {
+      return node_json(node).at(listed.ps_key()).is_null();
+    };
+    return listed.column.is_optional && std::ranges::all_of(view.nodes, lacks_value);
+  });
   std::vector<table::column> columns;
   for (const auto& listed : fields)
     columns.push_back(

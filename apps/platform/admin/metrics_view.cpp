@@ -297,7 +297,7 @@ std::string handler_metrics_text(const std::vector<std::pair<std::string, std::s
 std::string metrics_text(const std::vector<std::pair<std::string, std::string>>& responses) {
   std::vector<std::pair<std::string, json>> nodes;  // Holds the labels and status of each responding node.
   std::string up;
-  std::string versions;
+  std::string versions, app_versions;
   for (const auto& [id, line] : responses) {
     const auto label = "node=" + quoted(id);
     const auto answer = line.empty() ? json{} : parse_object(line);
@@ -306,10 +306,14 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
     if (!answered) continue;
     if (const auto version = field<std::string>(answer, "version"))
       versions += sample("bulwark_build_info", label + ",version=" + quoted(*version), 1);
+    if (const auto version = field<std::string>(answer, "app_version"))
+      app_versions += sample("bulwark_app_info", label + ",version=" + quoted(*version), 1);
     nodes.emplace_back(label, answer);
   }
   auto text = with_heading({"bulwark_up", "gauge", "Whether the node answers.", {}}, up) +
               with_heading({"bulwark_build_info", "gauge", "The version that runs; always 1.", {}}, versions);
+  text += with_heading({"bulwark_app_info", "gauge", "The version of the application; always 1.", {}},
+                       app_versions);
   text += all_samples(node_metrics(), nodes);
   std::string waits;
   for (const auto& [label, answer] : nodes)

@@ -21,6 +21,7 @@ struct status_column {
   int position = 0;  ///< Columns are sorted by this number.
   const char* title = nullptr;
   column_format format = column_format::text;
+  bool is_optional = false;  ///< The table has this column only if a node has a value for it.
 };
 
 /// The JSON type that a metric is read from. A value of another type yields no sample.
@@ -71,6 +72,7 @@ inline constexpr auto status_fields = std::to_array<status_field>({
     {.json_name = "pid", .column = {2, "PID", column_format::number}},
     {.json_name = "restarts", .column = {8, "RESTARTS", column_format::number}},
     {.json_name = "resp", .column = {10, "RESP"}},
+    {.json_name = "app_version", .column = {11, "VERSION", column_format::text, true}},
     {.json_name = "uptime_s",
      .column = {9, "UPTIME", column_format::duration},
      .metric = {"bulwark_uptime_seconds", "Time since the node's process started."}},

@@ -121,7 +121,7 @@ json node_entry_json(const cluster::cluster_view& view, const cluster::node_view
   out["address"] = peer_address_json(cluster::number_of(node.id), peers, host, status);
   if (node.state == "out of reach") out["down_s"] = seconds_down(view, node.id);
   if (!node.answered) return out;
-  for (const auto* name : {"role", "chosen", "applied", "uptime_s", "connections", "version"})
+  for (const auto* name : {"role", "chosen", "applied", "uptime_s", "connections", "version", "app_version"})
     out[name] = field_or_null(status, name);
   out["door"] = dashboard_url(status, host);
   for (const auto& peer : node.peers)

@@ -93,6 +93,7 @@ json status_json(const control_options& options) {
            {"resp", options.primary->address()},
            {"listen", facts.listen},
            {"version", BULWARK_VERSION},
+           {"app_version", facts.app_version.empty() ? json() : json(facts.app_version)},
            {"cluster_version", options.board->cluster_version()},
            {"connections", options.primary->connections()},
            {"peers", json::array()},

@@ -71,6 +71,10 @@ struct isolation_hooks {
 /// Implements run_if_isolated(). The first call counts.
 void run_if_isolated_with(isolation_hooks hooks);
 
+/// Lets `define` create isolated parts although run_if_isolated() has been called. A child process must do
+/// the same in isolation_hooks::prepare.
+void with_late_definitions(const std::function<void()>& define);
+
 /// Returns the stop token of the request that the actor of this isolated process is handling.
 [[nodiscard]] std::stop_token cancellation_of(service_actor& self);
 

@@ -24,7 +24,8 @@ function absenceText(node) {
 
 /** @param {NodeReport} node @param {number} highestChosen The highest slot that any node knows to be chosen. */
 function facts(node, highestChosen) {
-  const identity = h('span.facts', {}, [node.address, node.version && `v${node.version}`].filter(Boolean).join(' · '));
+  const versions = node.app_version ? [`version ${node.app_version}`, `bulwark ${node.version}`] : [node.version && `v${node.version}`];
+  const identity = h('span.facts', {}, [node.address, ...versions].filter(Boolean).join(' · '));
   if (node.uptime_s === undefined) return [identity, h('span.log', {}, absenceText(node))];
   const behind = highestChosen - (node.applied ?? 0);
   return [

@@ -33,7 +33,7 @@ interface NodeReport {
   id: string; state: string; peers: { id: string; state: string; rtt_ms: number }[];
   life?: string; is_restart?: boolean; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number;
   connections?: number; door?: string | null; cpu?: number; memory_mib?: number;
-  address?: string | null; version?: string | null; disk?: { free_bytes: number; size_bytes: number } | null; down_s?: number | null;
+  address?: string | null; version?: string | null; app_version?: string | null; disk?: { free_bytes: number; size_bytes: number } | null; down_s?: number | null;
   events?: { last: number; skipped: number; list: TreeEvent[] }; samples?: Sample[]; routers?: Router[];
   tree?: { tree?: Actor }; spec?: Spec | null;
 }

@@ -36,6 +36,9 @@ struct application {
   std::vector<application_option> options{};
   /// Services, jobs, keyed services and fronts. Their children start before `children`, those of fronts last.
   std::vector<application_part> parts{};
+  /// The application's own version, such as "2.4.1". `ps`, the dashboard and the metrics show it for each
+  /// node.
+  std::string version{};
 };
 
 /// The same without parts: what those had stands in the other fields.

@@ -24,6 +24,7 @@ struct node_facts {
   std::atomic<int> exit_code{0};     ///< after an orderly stop
   bool is_restart = false;           ///< Another process has run in its data directory before.
   std::uint32_t launched_nodes = 0;  ///< A launcher runs the nodes from n1 up to this one.
+  std::string app_version;           ///< This is empty if the application has none.
 };
 
 }  // namespace bulwark::node
