@@ -13,7 +13,7 @@ set(internals $<BUILD_INTERFACE:bulwark_platform_internals> bulwark::cluster CAF
 bulwark_library(assembly COLD
   DEPENDS bulwark::parts bulwark::platform
   PRIVATE_DEPENDS ${internals} bulwark::backups
-  HEADERS include/bulwark/parts.hpp include/bulwark/program.hpp
+  HEADERS include/bulwark/bulwark.hpp include/bulwark/parts.hpp include/bulwark/program.hpp
   SOURCES src/isolation.cpp src/node_tree.cpp src/program.cpp src/run_node.cpp
   PCH <caf/all.hpp>)
 

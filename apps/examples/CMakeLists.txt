@@ -21,6 +21,13 @@ bulwark_program(example_photos DEPENDS bulwark::program SOURCES src/photos.cpp P
 bulwark_program(example_ledger DEPENDS bulwark::program SOURCES ledger/ledger.cpp PCH <caf/all.hpp>)
 # tests/page runs it.
 bulwark_program(example_market DEPENDS bulwark::program SOURCES market/market.cpp PCH <caf/all.hpp>)
+# tests/cluster/parts runs these two, and tests/actor/fleet simulates the application.
+add_library(example_fleet_application STATIC fleet/application.cpp fleet/customers.cpp fleet/dispatch.cpp fleet/invoices.cpp fleet/orders.cpp)
+target_link_libraries(example_fleet_application PUBLIC bulwark::assembly)
+target_include_directories(example_fleet_application INTERFACE .)
+target_compile_options(example_fleet_application PRIVATE ${BULWARK_TEST_OPTIMIZATION})
+bulwark_program(example_fleet DEPENDS example_fleet_application bulwark::program SOURCES fleet/main.cpp PCH <caf/all.hpp>)
+bulwark_program(example_fleet_client DEPENDS bulwark::client SOURCES fleet/client.cpp PCH <caf/all.hpp>)
 
 if(BULWARK_BUILD_TESTS)
   add_test(NAME examples.cluster_service COMMAND example_cluster_service)

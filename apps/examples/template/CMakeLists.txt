@@ -3,6 +3,8 @@
 #
 #   cmake -B build -D CMAKE_PREFIX_PATH=/opt/bulwark     uses an installed bulwark
 #   cmake -B build -D BULWARK_GIT_URL=URL_OR_PATH        clones bulwark, and builds it with the application
+#
+# While you develop, add -D HELLO_QUICK_EDITS=ON. Your own sources then compile in about half the time, and bulwark stays optimized.
 cmake_minimum_required(VERSION 3.25)
 project(hello LANGUAGES CXX)
 
@@ -22,8 +24,15 @@ else()
   find_package(bulwark 0.2 REQUIRED COMPONENTS program testkit)
 endif()
 
+option(HELLO_QUICK_EDITS "Compile the sources of the application without optimization" OFF)
+if(HELLO_QUICK_EDITS)
+  add_compile_options(-O0)
+endif()
+
 add_executable(hello main.cpp)
 target_link_libraries(hello PRIVATE bulwark::program)
+# bulwark's headers are then parsed once instead of for each source and each edit.
+target_precompile_headers(hello PRIVATE <bulwark/bulwark.hpp>)
 
 enable_testing()
 add_executable(greeting_test greeting_test.cpp)

@@ -3,7 +3,7 @@
 //
 //   build/hello up -- --http-base-port 8200
 //   curl -d '{"name": "Ada"}' 127.0.0.1:8201/services/greeting/greet
-#include "bulwark/parts.hpp"
+#include "bulwark/bulwark.hpp"
 #include "greeting.hpp"
 
 int main(int argc, char** argv) {

@@ -52,6 +52,9 @@ foreach(script web web_client web_export web_proxy web_standards)
 endforeach()
 bulwark_tests_need(web_nodes)
 
+bulwark_unittest_cases(parts.logins logins.py TIMEOUT 300 SLOTS 2
+  ENVIRONMENT FLEET=$<TARGET_FILE:example_fleet> FLEET_CLIENT=$<TARGET_FILE:example_fleet_client>)
+
 bulwark_program(client_nodes DEPENDS bulwark::program_without_store SOURCES client_nodes.cpp PCH <caf/all.hpp>)
 bulwark_program(client_calls DEPENDS bulwark::client GTest::gmock SOURCES client_calls.cpp PCH <caf/all.hpp>)
 bulwark_unittest_cases(parts.client client.py TIMEOUT 600 ENVIRONMENT NODES=$<TARGET_FILE:client_nodes> CALLS=$<TARGET_FILE:client_calls>)
