@@ -55,18 +55,23 @@ later<string> find_free_vehicle(const services& names) {
       });
 }
 
-/// A declined card gets status 402, which fails the step.
-void pay(workflow& flow, const settings& config, const string& path, const dispatch& task) {
+/// A step that fails is retried, so a declined card (status 402) is a result instead of an error.
+bool pay(workflow& flow, const settings& config, const string& path, const dispatch& task) {
   const auto call = [&] {
     string secret;
     std::getline(std::ifstream{config.payment_secret_file}, secret);
-    return config.http.send_for<done>({.method = "POST",
-                                       .url = config.partner_url + '/' + path,
-                                       .body = http_client::json_body(as_json(task)),
-                                       .headers = {{"Authorization", "Bearer " + secret}},
-                                       .idempotency_key = flow.idempotency_key()});
+    const outgoing_request request{.method = "POST",
+                                   .url = config.partner_url + '/' + path,
+                                   .body = http_client::json_body(as_json(task)),
+                                   .headers = {{"Authorization", "Bearer " + secret}},
+                                   .idempotency_key = flow.idempotency_key(),
+                                   .accepts_any_status = true};
+    return config.http.send(request).then([](const incoming_response& response) -> later<bool> {
+      if (response.status == 200 || response.status == 402) return response.status == 200;
+      return caf::make_error(caf::sec::runtime_error, "status " + std::to_string(response.status));
+    });
   };
-  flow.step(path, call, {.policy = payments});
+  return flow.step(path, call, {.policy = payments});
 }
 
 void run_dispatch(const settings& config, workflow& flow, const dispatch& task) {
@@ -85,9 +90,9 @@ void run_dispatch(const settings& config, workflow& flow, const dispatch& task) 
   flow.on_failure(release);
   note(order_status::assigned);
 
-  flow.on_failure(
-      [&] { pay(flow, config, "refunds", task); });  // Even a failed charge may have gone through.
-  pay(flow, config, "charges", task);
+  // Even a failed charge may have gone through.
+  flow.on_failure([&] { pay(flow, config, "refunds", task); });
+  if (!pay(flow, config, "charges", task)) throw workflow_failed{"the card was declined"};
   note(order_status::paid);
 
   const auto pickup = flow.wait_for<picked_up>(std::chrono::seconds{task.pickup_seconds});

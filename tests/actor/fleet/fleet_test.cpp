@@ -47,9 +47,10 @@ struct company {
   later<incoming_response> take_payment(const outgoing_request& request) {
     running_max = std::max(running_max, ++running);
     payments[request.url.substr(request.url.rfind('/') + 1)].insert(request.idempotency_key);
-    return wait_for(1s).then([this] {
+    const bool is_declined = request.url.ends_with("charges") && request.body.find(":666,") != string::npos;
+    return wait_for(1s).then([this, is_declined] {
       --running;
-      return incoming_response{};
+      return incoming_response{is_declined ? 402u : 200u};
     });
   }
 
@@ -75,6 +76,15 @@ TEST(fleet_example, five_payments_run_at_once_and_missed_pickups_are_refunded) {
   EXPECT_EQ(world.payments["charges"].size(), 8u);
   EXPECT_EQ(world.payments["refunds"].size(), 7u);
   EXPECT_EQ(world.all<invoice>("invoice").at(0).state.cents, 500);
+}
+
+TEST(fleet_example, a_declined_card_fails_its_order_at_once) {
+  company world;
+  world.tell("vehicle", "a", reading{.battery = 90});
+  EXPECT_EQ(world.send("PUT", "/orders/o", "ada", R"({"cents": 666})"), 201u);
+  world.cluster.advance(10s);
+  EXPECT_EQ(world.all<order>("order").at(0).state.status, order_status::failed);
+  EXPECT_EQ(world.all<vehicle>("vehicle").at(0).state.order, "");
 }
 
 TEST(fleet_faults, orders_vehicles_and_payments_agree) {
