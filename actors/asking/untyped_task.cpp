@@ -59,11 +59,13 @@ class step_receiver final : public outcome_receiver {
 };
 
 untyped_task chain(const untyped_task& first, const task_step* owned, step_input input) {
-  return task_of(true,
-                 [first, step = step_ptr{owned, false}, input](const asking& context, receiver_ptr rest) {
-                   first.start(context, caf::make_counted<step_receiver>(
-                                            context, *step, input, first.may_change(), std::move(rest)));
-                 });
+  return task_of(
+      true,
+      [first, step = step_ptr{owned, false}, input](const asking& context, receiver_ptr rest) {
+        first.start(context, caf::make_counted<step_receiver>(context, *step, input, first.may_change(),
+                                                              std::move(rest)));
+      },
+      first.is_coroutine());
 }
 
 class conversion_step final : public task_step {
@@ -141,18 +143,24 @@ untyped_task untyped_task::otherwise(const task_step* fallback) const {
 }
 
 untyped_task untyped_task::within(duration timeout) const {
-  return task_of(may_change_, [task = *this, timeout](asking context, receiver_ptr receiver) {
-    const auto now = context.self->clock().now();
-    if (timeout < context.deadline - now) context.deadline = now + timeout;
-    task.start(context, std::move(receiver));
-  });
+  return task_of(
+      may_change_,
+      [task = *this, timeout](asking context, receiver_ptr receiver) {
+        const auto now = context.self->clock().now();
+        if (timeout < context.deadline - now) context.deadline = now + timeout;
+        task.start(context, std::move(receiver));
+      },
+      is_coroutine());
 }
 
 untyped_task untyped_task::to_the_end() const {
-  return task_of(may_change_, [task = *this](asking context, receiver_ptr receiver) {
-    context.above = nullptr;
-    task.start(context, std::move(receiver));
-  });
+  return task_of(
+      may_change_,
+      [task = *this](asking context, receiver_ptr receiver) {
+        context.above = nullptr;
+        task.start(context, std::move(receiver));
+      },
+      is_coroutine());
 }
 
 untyped_task untyped_task::reads_only() const {
@@ -164,11 +172,14 @@ untyped_task untyped_task::reads_only() const {
 untyped_task untyped_task::keeping(const caf::ref_counted& function) const {
   if (!is_coroutine()) return *this;
   const caf::intrusive_ptr<const caf::ref_counted> kept{&function};
-  return task_of(may_change_, [task = *this, kept](const asking& context, const receiver_ptr& rest) {
-    task.start(context, receiver_of([kept, rest](void* value, caf::error error) {
-                 rest->receive(value, std::move(error));
-               }));
-  });
+  return task_of(
+      may_change_,
+      [task = *this, kept](const asking& context, const receiver_ptr& rest) {
+        task.start(context, receiver_of([kept, rest](void* value, caf::error error) {
+                     rest->receive(value, std::move(error));
+                   }));
+      },
+      true);
 }
 
 void untyped_task::start(const asking& context, receiver_ptr receiver) const {
@@ -177,16 +188,19 @@ void untyped_task::start(const asking& context, receiver_ptr receiver) const {
 
 untyped_task untyped_task::all_of(std::vector<untyped_task> tasks, const value_collection& values) {
   const bool may_change = std::ranges::any_of(tasks, &untyped_task::may_change);
-  return task_of(may_change, [tasks = std::move(tasks), values, may_change](const asking& context,
-                                                                            const receiver_ptr& rest) {
-    const auto state = std::make_shared<gathered_values>(gathered_values{
-        {values.create(tasks.size()), values.destroy}, values.store, tasks.size(), may_change, rest});
-    if (tasks.empty()) return rest->receive(state->values.get(), {});
-    for (std::size_t index = 0; index < tasks.size() && state->rest; ++index)
-      tasks[index].start(context, receiver_of([state, index](void* value, caf::error error) {
-                           state->receive(index, value, std::move(error));
-                         }));
-  });
+  const bool has_coroutine = std::ranges::any_of(tasks, &untyped_task::is_coroutine);
+  return task_of(
+      may_change,
+      [tasks = std::move(tasks), values, may_change](const asking& context, const receiver_ptr& rest) {
+        const auto state = std::make_shared<gathered_values>(gathered_values{
+            {values.create(tasks.size()), values.destroy}, values.store, tasks.size(), may_change, rest});
+        if (tasks.empty()) return rest->receive(state->values.get(), {});
+        for (std::size_t index = 0; index < tasks.size() && state->rest; ++index)
+          tasks[index].start(context, receiver_of([state, index](void* value, caf::error error) {
+                               state->receive(index, value, std::move(error));
+                             }));
+      },
+      has_coroutine);
 }
 
 untyped_task untyped_task::first_of(std::vector<untyped_task> tasks) {
@@ -194,11 +208,15 @@ untyped_task untyped_task::first_of(std::vector<untyped_task> tasks) {
     return untyped_task{
         caf::make_error(caf::sec::invalid_argument, std::string{"when_first() needs at least one task"})};
   const bool may_change = std::ranges::any_of(tasks, &untyped_task::may_change);
-  return task_of(may_change, [tasks = std::move(tasks)](const asking& context, receiver_ptr rest) {
-    const auto race = caf::make_counted<race_receiver>(tasks.size(), std::move(rest));
-    for (auto task = tasks.begin(); task != tasks.end() && !race->is_decided(); ++task)
-      task->start(context, race);
-  });
+  const bool has_coroutine = std::ranges::any_of(tasks, &untyped_task::is_coroutine);
+  return task_of(
+      may_change,
+      [tasks = std::move(tasks)](const asking& context, receiver_ptr rest) {
+        const auto race = caf::make_counted<race_receiver>(tasks.size(), std::move(rest));
+        for (auto task = tasks.begin(); task != tasks.end() && !race->is_decided(); ++task)
+          task->start(context, race);
+      },
+      has_coroutine);
 }
 
 }  // namespace bulwark::detail

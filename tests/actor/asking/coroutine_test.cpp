@@ -249,6 +249,28 @@ TEST_F(coroutines, its_code_runs_in_the_trace_of_its_request) {
   EXPECT_EQ(run(traced).value, std::vector(2, trace.trace_id()));
 }
 
+caf::behavior changing_its_behaviour(service_actor* self, const string& suffix) {
+  return handlers(self, [self, suffix = suffix](echoing::relay_twice request) -> later<string> {
+    self->become(handlers(self, [](const echo& other) { return other.text; }));
+    co_await wait_for(10ms);
+    co_return request.text + suffix;
+  });
+}
+
+TEST_F(coroutines, a_handler_keeps_its_captures_after_become) {
+  const auto actor = world.system().spawn(changing_its_behaviour, long_text);
+  EXPECT_EQ(run(ask(actor, 1s, echoing::relay_twice{"a"})).value, "a" + long_text);
+  kill_now(actor);
+}
+
+later<int> one() { co_return 1; }
+
+TEST_F(coroutines, a_retry_of_a_chain_with_one_fails_at_once) {
+  const auto twice = [](int value) { return 2 * value; };
+  for (const auto& task : {one().within(1s), one().to_the_end().then(twice), when_first(one(), one())})
+    EXPECT_THAT(error_sentence(run(task.retry()).error.value()), HasSubstr("only once"));
+}
+
 thread_local int thread_mark = 0;
 [[gnu::noinline]] void touch(int* mark) { asm volatile("" : : "r"(mark) : "memory"); }
 

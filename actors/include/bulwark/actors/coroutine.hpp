@@ -13,8 +13,9 @@
 #include "bulwark/actors/later.hpp"
 
 #ifndef BULWARK_HAS_COROUTINES
-/// This is 1 if a function that returns a later<> may use `co_await`. docs/asking.md lists the compilers. To
-/// use another one, define it as 1, and run bulwark's tests of coroutines under the sanitizers.
+/// This is 1 if a function that returns a later<> may use `co_await`. That is so with GCC 13 and 14, and
+/// with clang 16 and 19. To use another compiler, define it as 1, and run bulwark's tests of coroutines under
+/// the sanitizers.
 #if defined(__clang__)
 #define BULWARK_HAS_COROUTINES (__clang_major__ == 16 || __clang_major__ == 19)
 #else
@@ -107,12 +108,18 @@ class task_promise final : public returning_frame<T> {
   void destroy() noexcept override { std::coroutine_handle<task_promise>::from_promise(*this).destroy(); }
 };
 
-/// The compiler lists a lambda as the first parameter of its own body.
+/// This is false for references, and for views such as std::string_view and std::span.
 template <class Parameter>
-consteval bool is_safe_in_coroutine() {
-  const std::string_view name = name_of_type<std::remove_cvref_t<Parameter>>();
-  return !std::is_reference_v<Parameter> || name.find("<lambda") != std::string_view::npos ||
-         name.find("(lambda") != std::string_view::npos;
+inline constexpr bool owns_its_value =
+    !std::is_reference_v<Parameter> && !std::ranges::enable_borrowed_range<std::remove_cv_t<Parameter>>;
+
+/// The compiler lists a lambda as the first parameter of its own body.
+template <class First = int, class... Others>
+consteval bool are_safe_in_coroutine() {
+  const std::string_view name = name_of_type<std::remove_cvref_t<First>>();
+  const bool is_lambda =
+      name.find("<lambda") != std::string_view::npos || name.find("(lambda") != std::string_view::npos;
+  return (is_lambda || owns_its_value<First>)&&(owns_its_value<Others> && ...);
 }
 
 }  // namespace bulwark::detail
@@ -122,10 +129,10 @@ template <class T, class... Parameters>
 struct std::coroutine_traits<bulwark::later<T>, Parameters...> {
   static_assert(BULWARK_HAS_COROUTINES || sizeof(T) == 0,
                 "co_await is disabled for this compiler: GCC 12 miscompiles coroutines, and others are "
-                "untested. Use a compiler that docs/asking.md lists, or chain the steps with then()");
-  static_assert((bulwark::detail::is_safe_in_coroutine<Parameters>() && ...),
-                "a coroutine outlives its caller, so a reference parameter would dangle: take each parameter "
-                "by value or by pointer, and do not use a member function");
+                "untested. Use GCC 13 or 14, or clang 16 or 19, or chain the steps with then()");
+  static_assert(bulwark::detail::are_safe_in_coroutine<Parameters...>(),
+                "a coroutine outlives its caller, so a reference parameter would dangle, and so would a "
+                "view: take each parameter by value or by pointer, and do not use a member function");
 
   using promise_type = bulwark::detail::task_promise<T>;
 };

@@ -57,11 +57,21 @@ caf::delegated<caf::message> answer_with(service_actor* self, const later<T>& ta
     return answer_with(self, task.untyped(), reply_from<T>);
 }
 
+/// A coroutine refers to its handler, and may outlive the behaviour, as after become().
+template <class Handler>
+struct kept_handler final : caf::ref_counted {
+  explicit kept_handler(Handler& source) : function{static_cast<Handler&&>(source)} {}
+  Handler function;
+};
+
 template <class Handler, class Result, class... Arguments>
 auto answering(service_actor* self, Handler handler, std::function<Result(Arguments...)>*) {
   if constexpr (is_later<Result>)
-    return [self, handler](Arguments... arguments) mutable {
-      return answer_with(self, handler(std::forward<Arguments>(arguments)...));
+    return [self, kept = caf::intrusive_ptr<caf::ref_counted>{new kept_handler<Handler>{handler}, false}](
+               Arguments... arguments) {
+      auto& function = static_cast<kept_handler<Handler>&>(*kept).function;
+      const auto task = function(std::forward<Arguments>(arguments)...).untyped().keeping(*kept);
+      return answer_with(self, Result{yielding_its_type{}, task});
     };
   else if constexpr (plain_message<Result>)
     return [handler](Arguments... arguments) mutable {

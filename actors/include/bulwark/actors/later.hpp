@@ -101,6 +101,9 @@ auto go_on_with(Function& function, T&& value) {
 /// Calls `callback` in the actor after the delay.
 void wait_then(service_actor* self, duration delay, std::function<void()> callback);
 
+using attempt_callback = std::function<void(const caf::error*)>;
+using try_taker = attempt_callback;  ///< Earlier releases used these two names.
+
 /// Yields a value that is known in advance.
 template <class T>
 class known_value final : public task_recipe {
@@ -178,6 +181,8 @@ struct yielding_its_type {};
 ///          between. An exception from a callback terminates the actor, like an exception from a handler.
 template <class T>
 class [[nodiscard]] later {
+  static_assert(!std::is_void_v<T>, "a future without a value is a later<done>");
+
  public:
   using value_type = T;
   using taker = std::function<void(caf::expected<T>)>;

@@ -9,6 +9,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/relay.hpp"
+#include "bulwark/actors/shared_function.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/tracing.hpp"
 #include "frontends/http_spans.hpp"
@@ -111,7 +112,14 @@ http_client::http_client(const http_client_options& options)
 
 http_client http_client::fake(transport respond) {
   http_client client;
-  client.transport_ = std::move(respond);
+  // If the function is a coroutine, its captures must live as long as each call.
+  const auto shared = detail::shared_function<detail::untyped_task(const outgoing_request&)>::of(
+      [function = std::move(respond)](const outgoing_request& request) {
+        return function(request).untyped();
+      });
+  client.transport_ = [shared](const outgoing_request& request) {
+    return later<incoming_response>{detail::yielding_its_type{}, shared(request)};
+  };
   return client;
 }
 
