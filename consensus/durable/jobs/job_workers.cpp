@@ -13,6 +13,7 @@
 #include "bulwark/supervision/process_child.hpp"
 #include "job_runner.hpp"
 #include "lease/lease_holder.hpp"
+#include "thrown_failures.hpp"
 
 namespace bulwark {
 
@@ -47,14 +48,29 @@ attempt_result result_of(packed output) {
               std::to_string(jobs::value_bytes_max)};
 }
 
+caf::error error_for_refusal() try { throw; } catch (const job_refused& refusal) {
+  return jobs::final_failure(refusal);
+}
+
+caf::error error_for_any_exception() try { return error_for_refusal(); } catch (...) {
+  return error_of_exception(std::current_exception());
+}
+
+attempt_result result_of_failure(const caf::error& cause) {
+  if (auto text = jobs::final_failure_text(cause))
+    return {attempt_outcome::failed_for_good, {}, std::move(*text)};
+  return jobs::result_of_error(cause);
+}
+
 /// A worker function has no state that an exception could corrupt, so the worker actor need not crash.
 later<attempt_result> run_attempt(const job_kind& kind, const packed& input, const job_attempt& attempt) {
   const handling_scope for_crash_reports{kind.name};
   try {
-    return kind.work(input, attempt)
+    const auto convert = kind.options.crashes_worker ? error_for_refusal : error_for_any_exception;
+    return jobs::converting_exceptions(kind.work(input, attempt), convert)
         .within(kind.options.time_limit)
         .then(result_of)
-        .otherwise(jobs::result_of_error);
+        .otherwise(result_of_failure);
   } catch (const job_refused& refusal) {
     return attempt_result{attempt_outcome::failed_for_good, {}, refusal.what()};
   } catch (...) {

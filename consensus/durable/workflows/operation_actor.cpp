@@ -11,6 +11,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
+#include "jobs/thrown_failures.hpp"
 #include "keyed/suspects.hpp"
 #include "lease/lease_holder.hpp"
 #include "transactions/transaction_attempt.hpp"
@@ -25,7 +26,8 @@ constexpr backoff_options transaction_delays{.initial = std::chrono::millisecond
 /// has committed it since, the arbiter remembers that for longer than this.
 constexpr duration transaction_timeout_max = bulwark::detail::name_retention_min * 3 / 4;
 
-thread_local const operation_attempt* running_attempt = nullptr;
+using attempt_ptr = std::shared_ptr<const operation_attempt>;
+thread_local attempt_ptr running_attempt;
 
 entry_result final_result(const operation_attempt& attempt, const caf::expected<packed>& outcome) {
   if (outcome) return {attempt.nonce, attempt.entry.number, entry_state::succeeded, with_schema(*outcome)};
@@ -45,21 +47,31 @@ std::int64_t postponement_ms(const operation_attempt& attempt) {
   return static_cast<std::int64_t>((0.5 + random.next01() / 2) * static_cast<double>(backoff_ms));
 }
 
-later<entry_result> run_step(const operation_attempt& attempt) {
-  const handling_scope for_crash_reports{attempt.replay->kind_name()};
+entry_result last_failure(const operation_attempt& attempt, const std::string& problem) {
+  return {attempt.nonce, attempt.entry.number, entry_state::failed, {}, shortened(problem)};
+}
+
+caf::error error_for_step_exception() try { throw; } catch (const workflow_failed& refusal) {
+  return jobs::final_failure(refusal);
+} catch (...) {
+  return error_of_exception(std::current_exception());
+}
+
+later<entry_result> run_step(const attempt_ptr& attempt) {
+  const handling_scope for_crash_reports{attempt->replay->kind_name()};
   try {
-    return attempt.operation->step()
-        .then([attempt](const packed& value) { return final_result(attempt, value); })
+    return jobs::converting_exceptions(attempt->operation->step(), error_for_step_exception)
+        .then([attempt](const packed& value) { return final_result(*attempt, value); })
         .otherwise([attempt](const caf::error& cause) {
-          *attempt.verdict = verdict_on(cause);
-          return attempt.step_failure(cause);
+          if (const auto text = jobs::final_failure_text(cause)) return last_failure(*attempt, *text);
+          *attempt->verdict = verdict_on(cause);
+          return attempt->step_failure(cause);
         });
   } catch (const workflow_failed& refusal) {
-    return entry_result{
-        attempt.nonce, attempt.entry.number, entry_state::failed, {}, shortened(refusal.what())};
+    return last_failure(*attempt, refusal.what());
   } catch (...) {
-    *attempt.verdict = call_verdict::failed;
-    return attempt.failure(bulwark::detail::current_exception_text(), attempt_failure::handled);
+    *attempt->verdict = call_verdict::failed;
+    return attempt->failure(bulwark::detail::current_exception_text(), attempt_failure::handled);
   }
 }
 
@@ -109,17 +121,27 @@ class operation_actor final : public service_actor {
     });
   }
 
+  using service_actor::resume;
+  /// A coroutine or a callback of the step may ask for its idempotency key in any turn.
+  caf::resumable::resume_result resume(actor_host host, std::size_t throughput) override {
+    auto outer = std::exchange(running_attempt, step_.lock());
+    const auto result = service_actor::resume(host, throughput);
+    running_attempt = std::move(outer);
+    return result;
+  }
+
  private:
   later<entry_result> run(const operation_attempt& attempt) {
     if (attempt.entry.kind != entry_kind::step) return run_named_transaction(home_system(), attempt);
     handler_watch().allow_blocking();
-    running_attempt = &attempt;
+    step_ = running_attempt = std::make_shared<const operation_attempt>(attempt);
     attempt.control->enter_function();
-    auto future = run_step(attempt);
+    auto future = run_step(running_attempt);
     attempt.control->leave_function();
-    running_attempt = nullptr;
     return future;
   }
+
+  std::weak_ptr<const operation_attempt> step_;
 };
 
 }  // namespace
@@ -167,6 +189,6 @@ std::string operation_attempt::idempotency_key() const {
 
 caf::actor spawn_operation_actor(caf::actor_system& system) { return system.spawn<operation_actor>(); }
 
-const operation_attempt* current_operation_attempt() { return running_attempt; }
+const operation_attempt* current_operation_attempt() { return running_attempt.get(); }
 
 }  // namespace bulwark::consensus::workflows

@@ -39,7 +39,7 @@ struct operation_attempt {
 /// parallel.
 [[nodiscard]] caf::actor spawn_operation_actor(caf::actor_system& system);
 
-/// Returns the attempt whose step function this thread is running, or null.
+/// Returns the attempt whose step this thread is running, or null.
 [[nodiscard]] const operation_attempt* current_operation_attempt();
 
 }  // namespace bulwark::consensus::workflows

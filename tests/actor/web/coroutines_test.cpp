@@ -38,8 +38,10 @@ application awaiting_application(const string& mark) {
   };
   const auto run_workflow = [mark](workflow& flow, const write_down& input) {
     const auto key = flow.keyed("diary")["a"];
-    const auto text = flow.step("wait", [mark, input]() -> later<string> {
+    const auto text = flow.step("wait", [&flow, mark, input]() -> later<string> {
+      const auto idempotency_key = flow.idempotency_key();
       co_await wait_for(10ms);
+      EXPECT_EQ(flow.idempotency_key(), idempotency_key);
       co_return input.text + mark;
     });
     return flow.transact("write", {key}, [key, text](transaction current) -> later<string> {
@@ -74,6 +76,17 @@ TEST(awaiting_parts, every_kind_of_handler_can_be_a_coroutine) {
   EXPECT_EQ(node.post("/fail", R"({"text": "a"})").status, 400u);
   EXPECT_EQ(node.post("/diaries/b", R"({"text": "throw"})").status, 504u);
   EXPECT_EQ(node.post("/diaries/b", R"({"text": "b"})").body, "\"b" + mark + '"');
+}
+
+TEST(awaiting_parts, a_fake_server_can_be_a_coroutine) {
+  const string mark(40, '-');
+  testkit::test_cluster cluster{1, {}};
+  const auto respond = [mark](outgoing_request) -> later<incoming_response> {
+    co_await wait_for(10ms);
+    co_return incoming_response{200, mark};
+  };
+  const auto call = deferred([&] { return http_client::fake(respond).send({.url = "http://a/"}); });
+  EXPECT_EQ(cluster.node(1).await(call).body, mark);
 }
 
 }  // namespace awaiting
