@@ -17,18 +17,22 @@ namespace {
 
 using part_list = std::vector<application_part>;
 
-std::set<std::string> state_names_of(const part_list& parts) {
+/// Names what the program has to know before it reads its options.
+std::set<std::string> declarations_of(const part_list& parts) {
   std::set<std::string> names;
-  for (const auto& part : parts)
-    for (const auto& state : part.states) names.insert(state.name);
+  for (const auto& part : parts) {
+    for (const auto& state : part.states) names.insert("the stored state \"" + state.name + '"');
+    for (const auto& option : part.options) names.insert("the option --" + option.name);
+    for (const auto& command : part.commands) names.insert("the command " + command.name);
+  }
   return names;
 }
 
 /// Makes the parts that a node runs. The nodes of a test cluster share them.
 class configured_parts {
  public:
-  configured_parts(std::function<part_list()> make, std::set<std::string> state_names)
-      : make_{std::move(make)}, state_names_{std::move(state_names)} {}
+  configured_parts(std::function<part_list()> make, std::set<std::string> declarations)
+      : make_{std::move(make)}, declarations_{std::move(declarations)} {}
 
   /// The command line sets the options of the first parts, such as a frontend's port.
   void remember_option(const std::string& name, const std::string& value) {
@@ -40,8 +44,14 @@ class configured_parts {
     const std::lock_guard guard{mutex_};
     if (parts_) return *parts_;
     part_list made;
-    child_processes::with_late_definitions([&] { made = make_(); });
-    require_same_states(made);
+    try {
+      child_processes::with_late_definitions([&] { made = make_(); });
+    } catch (const std::exception& problem) {
+      // Only this type stops the node. Another try would have the same options.
+      throw std::invalid_argument{std::string{"the parts cannot be made from the options: "} +
+                                  problem.what()};
+    }
+    require_same_declarations(made);
     for (const auto& [name, value] : values_)
       for (const auto& part : made)
         for (const auto& option : part.options)
@@ -51,19 +61,18 @@ class configured_parts {
 
  private:
   /// Commands such as `backups verify` and `up --restore` know only the states of the first parts.
-  void require_same_states(const part_list& made) const {
+  void require_same_declarations(const part_list& made) const {
     std::vector<std::string> differences;
-    std::ranges::set_symmetric_difference(state_names_, state_names_of(made),
+    std::ranges::set_symmetric_difference(declarations_, declarations_of(made),
                                           std::back_inserter(differences));
     if (differences.empty()) return;
     throw std::invalid_argument{
-        "the options decide whether the application stores \"" + differences.front() +
-        "\"; parts_from_options() must make the same keyed services, jobs, workflows, "
-        "states and frontends for all values"};
+        "the options decide whether the application has " + differences.front() +
+        "; parts_from_options() must list the same parts for all values, and may only configure them"};
   }
 
   const std::function<part_list()> make_;
-  const std::set<std::string> state_names_;
+  const std::set<std::string> declarations_;
   std::mutex mutex_;
   std::vector<std::pair<std::string, std::string>> values_;
   std::optional<part_list> parts_;
@@ -84,7 +93,7 @@ application_part part_with_children(const std::shared_ptr<configured_parts>& con
 
 part_list parts_from_options(const std::function<part_list()>& make_parts) {
   const auto declared = make_parts();
-  const auto configured = std::make_shared<configured_parts>(make_parts, state_names_of(declared));
+  const auto configured = std::make_shared<configured_parts>(make_parts, declarations_of(declared));
   auto services_part = part_with_children(configured, false);
   services_part.prepare = [configured](const services& names) {
     for (const auto& part : configured->get())

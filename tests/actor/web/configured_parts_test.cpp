@@ -25,6 +25,11 @@ caf::behavior greeting(keyed_actor<visits>* self, const string& word, int times,
   });
 }
 
+// Earlier releases made each parameter from the services.
+caf::behavior with_clients(keyed_actor<visits>* self, const job_queue&, const services& names) {
+  return handlers(self, [names](greet) { return std::to_string(names.node()); });
+}
+
 TEST(configured_parts, services_take_arguments_and_lambdas_with_captures) {
   const string word(30, 'w');
   string option = "early";
@@ -37,7 +42,10 @@ TEST(configured_parts, services_take_arguments_and_lambdas_with_captures) {
   };
   const application app{.parts = {keyed_service("plain", greeting, "hello", 2),
                                   keyed_service("braces", greeting, {.idle = 1s}, std::ref(option), 3),
-                                  keyed_service("lambda", keyed_lambda, 5), service("instance", lambda)}};
+                                  keyed_service("lambda", keyed_lambda, 5), service("instance", lambda),
+                                  keyed_service("clients", with_clients),
+                                  durable_jobs({worker_for<greet>([](greet) { return string{}; })}),
+                                  isolated_service("isolated", lambda)}};
   option = "late";
   testkit::test_cluster cluster{1, app};
   const auto names = cluster.node(1).services();
@@ -45,6 +53,8 @@ TEST(configured_parts, services_take_arguments_and_lambdas_with_captures) {
   EXPECT_EQ(cluster.call(names.keyed("braces")["bob"], greet{}), "late bob 3");
   EXPECT_EQ(cluster.call(names.keyed("lambda")["cyd"], greet{}), word + "5");
   EXPECT_EQ(cluster.call(*names.router("instance"), greet{}), word + "1");
+  EXPECT_EQ(cluster.call(*names.router("isolated"), greet{}), word + "1");
+  EXPECT_EQ(cluster.call(names.keyed("clients")["dee"], greet{}), "1");
 }
 
 TEST(configured_parts, a_node_runs_the_parts_that_follow_from_its_options) {
@@ -67,6 +77,21 @@ TEST(configured_parts, options_cannot_decide_what_is_stored) {
   testkit::test_cluster cluster{1, {}};
   EXPECT_THAT([&] { parts.front().prepare(cluster.node(1).services()); },
               testing::ThrowsMessage<std::invalid_argument>(testing::HasSubstr("first")));
+}
+
+TEST(configured_parts, options_cannot_add_a_frontend_and_an_exception_stops_the_node) {
+  testkit::test_cluster cluster{1, {}};
+  for (const string mistake : {"--http-", "no such file"}) {
+    bool has_options = false;
+    const auto parts = parts_from_options([&]() -> std::vector<application_part> {
+      if (!has_options) return {};
+      if (mistake == "no such file") throw std::runtime_error{mistake};
+      return {http_front({rest::keyed<greet>("GET /{key}", "greeting")})};
+    });
+    has_options = true;
+    EXPECT_THAT([&] { parts.front().prepare(cluster.node(1).services()); },
+                testing::ThrowsMessage<std::invalid_argument>(testing::HasSubstr(mistake)));
+  }
 }
 
 }  // namespace configured

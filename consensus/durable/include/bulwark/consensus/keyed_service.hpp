@@ -167,6 +167,14 @@ using kind_factory =
 [[nodiscard]] application_part make_keyed_part(const std::string& name, const keyed_options& options,
                                                const kind_factory& make_kind);
 
+/// Without arguments, each parameter may be of a type that is made from the services, such as job_queue.
+template <class Parameter>
+concept made_from_services = requires(const services& names) {
+  std::decay_t<Parameter>{names};
+};
+template <std::size_t Arguments, class... Parameters>
+inline constexpr bool takes_only_services = Arguments == 0 && (made_from_services<Parameters> && ...);
+
 /// Keeps the options from being taken for an argument of the behaviour.
 template <class Argument>
 concept behaviour_argument = !std::is_convertible_v<Argument, keyed_options>;
@@ -201,11 +209,14 @@ template <class State, class... Parameters, class... Arguments>
 [[nodiscard]] application_part keyed_service(const std::string& name,
                                              caf::behavior (*behaviour)(keyed_actor<State>*, Parameters...),
                                              const keyed_options& options = {}, Arguments... arguments) {
-  static_assert(detail::arguments_fit<sizeof...(Arguments), Parameters...>,
+  static_assert(detail::takes_only_services<sizeof...(Arguments), Parameters...> ||
+                    detail::arguments_fit<sizeof...(Arguments), Parameters...>,
                 "expected one argument for each parameter of the behaviour, except for `self` and for a last "
                 "`const services&`");
   auto make_kind = [=](const services& names, const std::string& service, const keyed_options& settings) {
-    if constexpr (sizeof...(Parameters) == sizeof...(Arguments))
+    if constexpr (detail::takes_only_services<sizeof...(Arguments), Parameters...>)
+      return keyed_kind_of(service, settings, behaviour, std::decay_t<Parameters>{names}...);
+    else if constexpr (sizeof...(Parameters) == sizeof...(Arguments))
       return keyed_kind_of(service, settings, behaviour, arguments...);
     else
       return keyed_kind_of(service, settings, behaviour, arguments..., names);

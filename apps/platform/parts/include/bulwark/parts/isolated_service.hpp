@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include "bulwark/actors/behaviour_function.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/supervision/isolated_child.hpp"
 
@@ -32,6 +33,15 @@ template <class Self, class... Parameters, class... Arguments>
         with_arguments(names, [&](const auto&... all) { return actor_child(name, behaviour, all...); });
     return std::vector{detail::isolated_pool(names, name, options, definition, in_process)};
   }};
+}
+
+/// Does the same for a lambda with captures, which each process also creates again.
+template <detail::behaviour_function Function, class... Arguments>
+[[nodiscard]] application_part isolated_service(const std::string& name, Function behaviour,
+                                                const process_pool_options& options = {},
+                                                Arguments... arguments) {
+  return isolated_service(name, detail::pointer_to_call<Function>, options, std::move(behaviour),
+                          std::move(arguments)...);
 }
 
 }  // namespace bulwark

@@ -19,6 +19,7 @@ struct schedule_action {
   std::function<packed(std::chrono::sys_seconds)> make_input;
 };
 
+/// Starts a job or a workflow at the times of a cron expression; see docs/schedules.md.
 struct schedule {
   std::string name;  ///< The ID of each run is this name, "@", and the run's time in UTC.
   std::string cron;
@@ -39,6 +40,7 @@ template <class Input>
   }
 }
 
+/// Works like scheduled_job(), but starts a workflow.
 template <class Input>
 [[nodiscard]] schedule_action scheduled_workflow(Input input) {
   auto action = scheduled_job(std::move(input));
