@@ -59,10 +59,27 @@ TEST(client_retries, a_write_stays_in_doubt_after_a_later_refusal) {
 }
 
 TEST(client_retries, a_handler_that_always_crashes_is_called_six_times) {
-  fronts::call_retries retries{3, true};
-  int attempts = 1;
-  while (attempts < 100 && retries.on_failure({request_outcome::unknown, 504}, 1h, 0.5)) ++attempts;
-  EXPECT_EQ(attempts, 6);
+  for (const fronts::failed_attempt failure :
+       {fronts::failed_attempt{request_outcome::unknown, 504},
+        {.outcome = request_outcome::unknown, .is_response_unusable = true}}) {
+    fronts::call_retries retries{3, true};
+    int attempts = 1;
+    while (attempts < 100 && retries.on_failure(failure, 1h, 0.5)) ++attempts;
+    EXPECT_EQ(attempts, 6);
+  }
+}
+
+TEST(client_retries, a_wrong_certificate_ends_the_call_only_if_all_nodes_have_one) {
+  fronts::call_retries retries{2, true};
+  for (const auto outcome : {request_outcome::refused, request_outcome::not_done, request_outcome::refused})
+    EXPECT_TRUE(retries.on_failure({outcome}, 1min, 0.5));
+  EXPECT_FALSE(retries.on_failure({request_outcome::refused}, 1min, 0.5));
+}
+
+TEST(client_retries, a_round_ends_with_the_longest_pause_that_a_node_has_asked_for) {
+  fronts::call_retries retries{2, true};
+  EXPECT_EQ(retries.on_failure({request_outcome::not_done, 503, 3s}, 1min, 0.5), 0s);
+  EXPECT_EQ(retries.on_failure({request_outcome::not_done}, 1min, 0.5), 3050ms);
 }
 
 }  // namespace

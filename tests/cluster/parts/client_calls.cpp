@@ -37,8 +37,12 @@ TEST(client, answers_and_errors) {
   const auto crash = failure_of([&] { client.call_key("total", "a", tally::add{-1}, {.timeout = 2s}); });
   EXPECT_EQ(crash.outcome, request_outcome::unknown);
   EXPECT_NE(crash.idempotency_key, "");
-  EXPECT_THAT(failure_of([&] { client.call<int>("POST /services/describer/describe_node"); }).what(),
-              testing::HasSubstr("has succeeded, but"));
+  const auto mismatch = failure_of([&] { client.call<int>("POST /services/describer/describe_node"); });
+  EXPECT_THAT(mismatch.what(), testing::HasSubstr("has succeeded, but"));
+  EXPECT_NE(mismatch.idempotency_key, "");
+  const cluster_client logged_out{
+      {.urls = urls, .current_token = []() -> std::string { throw std::runtime_error{"no token"}; }}};
+  EXPECT_THAT(failure_of([&] { logged_out.call("GET /missing"); }).what(), testing::HasSubstr("no token"));
 
   const std::string bytes(2 << 20, '\xff');
   EXPECT_EQ(client.send("PUT /files/a/photo", bytes).status, 200u);

@@ -13,6 +13,7 @@ struct failed_attempt {
   request_outcome outcome;
   unsigned status = 0;  ///< This is 0 if there was no response.
   duration retry_after{};
+  bool is_response_unusable = false;  ///< The response was too large, for example.
 };
 
 /// Decides whether and when a cluster_client tries a call again. It does no I/O.
@@ -27,6 +28,11 @@ class call_retries {
   [[nodiscard]] std::optional<duration> on_failure(const failed_attempt& attempt, duration time_left,
                                                    double random01);
 
+  /// A refusal without a response, as for a wrong certificate, concerns only one node.
+  [[nodiscard]] static bool blames_node(const failed_attempt& attempt) {
+    return attempt.outcome != request_outcome::refused || attempt.status == 0;
+  }
+
   /// Returns the outcome of all attempts together.
   [[nodiscard]] request_outcome outcome() const { return is_in_doubt_ ? request_outcome::unknown : last_; }
 
@@ -34,7 +40,9 @@ class call_retries {
   std::size_t nodes_;
   bool may_change_;
   std::size_t failures_ = 0;
+  std::size_t refusals_in_a_row_ = 0;
   std::uint32_t unknown_responses_ = 0;
+  duration longest_retry_after_{};  ///< This covers the current round.
   backoff rounds_{{.initial = std::chrono::milliseconds{50}, .max = std::chrono::seconds{1}}};
   backoff after_unknown_{{.initial = std::chrono::milliseconds{250}, .max = std::chrono::seconds{4}}};
   request_outcome last_ = request_outcome::not_done;

@@ -14,11 +14,12 @@ incoming_response cluster_client::send(const std::string& route, const std::stri
   request.body = body;
   if (!body.empty() && request.headers.value_of("Content-Type").empty())
     request.headers.emplace_back("Content-Type", "application/octet-stream");
-  return nodes_->send(route, std::move(request), options);
+  return nodes_->send(route, request, options);
 }
 
 void cluster_client::run_untyped(const detail::untyped_call& request, const call_options& options) const {
-  const auto response = nodes_->send(request.route, fronts::request_for_route(request, options), options);
+  auto sent = fronts::request_for_route(request, options);
+  const auto response = nodes_->send(request.route, sent, options);
   if (!request.read_answer) return;
   try {
     detail::response_style.apply([&] {
@@ -30,6 +31,7 @@ void cluster_client::run_untyped(const detail::untyped_call& request, const call
         request.route + " has succeeded, but its response does not match its type: " + problem.what(),
         request_outcome::unknown};
     failure.status = response.status;
+    failure.idempotency_key = sent.idempotency_key;
     throw std::move(failure);
   }
 }

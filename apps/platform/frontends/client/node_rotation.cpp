@@ -82,7 +82,7 @@ node_rotation::node_rotation(client_options options)
   }
 }
 
-incoming_response node_rotation::send(const std::string& route, outgoing_request request,
+incoming_response node_rotation::send(const std::string& route, outgoing_request& request,
                                       const call_options& options) {
   const auto key = idempotency_key_for(request, options);
   request.idempotency_key = key;
@@ -97,15 +97,16 @@ incoming_response node_rotation::send(const std::string& route, outgoing_request
     auto failure = failure_of(route, options_.urls[node], response);
     if (!response && response.error() == caf::sec::request_timeout)
       attempt_timeout = std::min(2 * attempt_timeout, longest_call);
-    if (failure.outcome != request_outcome::refused) {
+    const auto pause = response ? fronts::retry_after(response->headers) : std::chrono::seconds{};
+    const fronts::failed_attempt report{failure.outcome, failure.status,
+                                        std::clamp<std::chrono::seconds>(pause, {}, std::chrono::hours{24}),
+                                        !response && response.error() == caf::sec::unexpected_response};
+    if (fronts::call_retries::blames_node(report)) {
       auto failed = std::exchange(node, (node + 1) % options_.urls.size());
       current_.compare_exchange_strong(failed, node);  // Another thread may have moved on already.
     }
-    const auto pause = response ? fronts::retry_after(response->headers) : std::chrono::seconds{};
     const auto delay =
-        retries.on_failure({failure.outcome, failure.status,
-                            std::clamp<std::chrono::seconds>(pause, {}, std::chrono::hours{24})},
-                           deadline - steady_now(), random_stream{random_bits()}.next01());
+        retries.on_failure(report, deadline - steady_now(), random_stream{random_bits()}.next01());
     if (!delay) {
       failure.outcome = retries.outcome();
       failure.idempotency_key = key;
@@ -117,7 +118,13 @@ incoming_response node_rotation::send(const std::string& route, outgoing_request
 
 caf::expected<incoming_response> node_rotation::attempt(std::size_t node, outgoing_request request) const {
   request.url.insert(0, options_.urls[node]);
-  const auto token = options_.current_token ? options_.current_token() : options_.token;
+  auto token = options_.token;
+  try {
+    if (options_.current_token) token = options_.current_token();
+  } catch (const std::exception& problem) {
+    return caf::make_error(caf::sec::invalid_argument,
+                           std::string{"current_token has thrown: "} + problem.what());
+  }
   if (!token.empty() && request.headers.value_of("Authorization").empty())
     request.headers.emplace_back("Authorization", "Bearer " + token);
   fronts::complete_headers(request);

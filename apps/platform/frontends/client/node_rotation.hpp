@@ -18,7 +18,8 @@ class node_rotation {
   explicit node_rotation(client_options options);
 
   /// Returns a successful response, or throws call_failed. The `url` of the request is its path and query.
-  incoming_response send(const std::string& route, outgoing_request request, const call_options& options);
+  /// The request gets its idempotency key here.
+  incoming_response send(const std::string& route, outgoing_request& request, const call_options& options);
 
  private:
   [[nodiscard]] caf::expected<incoming_response> attempt(std::size_t node, outgoing_request request) const;
