@@ -63,8 +63,8 @@ later<string> log_in(const credentials& given, const rest::request& call) {
 }
 
 later<int64_t> move_credit(const transfer& wanted, const rest::request& call) {
-  if (wanted.cents <= 0 || call.idempotency_key.empty())
-    return refuse(400, "expected a positive amount and an Idempotency-Key");
+  if (wanted.cents <= 0 || wanted.to == call.identity || call.idempotency_key.empty())
+    return refuse(400, "expected a positive amount, another customer and an Idempotency-Key");
   const auto from = call.names.keyed("account")[call.identity], to = call.names.keyed("account")[wanted.to];
   return transact(call.names, call.identity + '/' + call.idempotency_key, {from, to},
                   [=](const transaction& both) {
@@ -93,8 +93,8 @@ void add_customers(backend& app, const settings& config) {
                    {keyed_service("account", accounting, {.indexes = {unique_index(&account::email)}}),
                     keyed_service("session", keeping_session), transactions(),
                     password_hashing(config.passwords), identity_providers({staff})});
-  app.open_routes.emplace_back(rest::route("POST /customers", sign_up).anonymous().status(201));
-  app.open_routes.emplace_back(rest::route("POST /login", log_in).anonymous());
+  app.customer_routes.emplace_back(rest::route("POST /customers", sign_up).anonymous().status(201));
+  app.customer_routes.emplace_back(rest::route("POST /login", log_in).anonymous());
   app.customer_routes.emplace_back(rest::keyed<read_balance>("GET /account", "account", "{identity}"));
   app.customer_routes.emplace_back(rest::route("POST /transfers", move_credit).deduplicates());
   app.staff_routes.emplace_back(rest::keyed<change_credit>("POST /customers/{key}/credit", "account"));

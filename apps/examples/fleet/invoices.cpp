@@ -51,8 +51,13 @@ void run_invoices(workflow& flow, const invoice_run& run) {
 void add_invoices(backend& app, const settings& config) {
   const auto first_run = [](std::chrono::sys_seconds time) { return invoice_run{time}; };
   app.parts.push_back(keyed_service("invoice", invoicing));
-  app.parts.push_back(
-      schedules({{"invoices", config.invoice_cron, "Europe/Berlin", scheduled_workflow(first_run)}}));
+  // In UTC, the runs are always 24 hours apart. None may be skipped, or its orders would have no invoice.
+  const schedule nightly{"invoices",
+                         config.invoice_cron,
+                         "UTC",
+                         scheduled_workflow(first_run),
+                         {.missed = missed_runs::run_all, .overlap = overlapping_runs::wait}};
+  app.parts.push_back(schedules({nightly}));
   app.workflows.push_back(workflow_for<invoice_run>(run_invoices));
   app.staff_routes.emplace_back(rest::scan<invoice>("GET /export/invoices", "invoice"));
 }

@@ -10,7 +10,7 @@ using unix_time = std::chrono::sys_time<std::chrono::milliseconds>;
 // clang-format off
 struct account { string email{}, password_hash{}; int64_t credit = 0; };
 struct open_account { string email{}, password_hash{}; };
-struct change_credit { using answer = int64_t; int64_t cents = 0; };
+struct change_credit { using answer = int64_t; std::int32_t cents = 0; };
 struct balance { string email{}; int64_t credit = 0; };
 struct read_balance { using answer = balance; };
 struct credentials { string email{}, password{}; };

@@ -6,18 +6,19 @@ namespace fleet {
 namespace {
 
 caf::behavior ordering(keyed_actor<order>* self, int pickup_seconds, const services& names) {
-  const auto record = [self](order_event event) {
+  const auto record = [self](const order_event& event) {
     auto& kept = self->kept();
-    event.at = unix_time{std::chrono::milliseconds{unix_ms()}};
-    if (kept.history.empty()) kept.created = event.at;
+    const unix_time now{std::chrono::milliseconds{unix_ms()}};
+    if (kept.history.empty()) kept.created = now;
     kept.status = event.status;
-    kept.history.push_back(std::move(event));
+    kept.history.push_back({event.status, event.by.substr(0, 100), now});
     self->publish_when_saved("order/" + kept.customer + '/' + kept.id, kept);
   };
   return handlers(
       self, record,
       [=](const create_order& request) -> later<order> {
-        if (request.cents <= 0) return refuse(400, "the price must be positive");
+        if (request.cents <= 0 || self->key().size() > 100 || request.address.size() > 1000)
+          return refuse(400, "expected a positive price, a short ID and a short address");
         if (self->kept().id.empty()) {
           self->kept() = {self->key(), request.customer, request.address, request.cents};
           record({order_status::created, request.customer});
