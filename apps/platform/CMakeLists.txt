@@ -355,6 +355,7 @@ bulwark_library(parts
     logins/passwords.cpp
     logins/signed_token.cpp
     logins/signing_keys.cpp
+    logins/stored_hash.cpp
     parts/admin_service.cpp
     parts/external/external_program.cpp
     parts/external/json_lines_protocol.cpp

@@ -64,15 +64,16 @@ class provider_verifier : public std::enable_shared_from_this<provider_verifier>
  private:
   void on_keys(caf::expected<std::vector<signing_key>> fetched) {
     const auto now = self_->clock().now();
-    if (fetched) {
-      keys_ = std::move(*fetched);
+    if (fetched) keys_ = std::move(*fetched);  // An empty set withdraws all keys.
+    if (fetched && !keys_.empty()) {
       refresh_.on_fetched(now);
       if (process_warnings().clear(warning_subject_))
         spdlog::info("the keys of the identity provider {} can be fetched again", provider_.issuer);
     } else {
       refresh_.on_fetch_failed(now, random_stream{random_bits()}.next01());
-      const auto text = "the keys of the identity provider " + provider_.issuer +
-                        " cannot be fetched: " + error_sentence(fetched.error());
+      const auto text =
+          "the keys of the identity provider " + provider_.issuer + " cannot be fetched: " +
+          (fetched ? "the response has no usable key for signatures" : error_sentence(fetched.error()));
       if (process_warnings().warn({warning_subject_, warning_level::note, text})) spdlog::warn("{}", text);
     }
     for (const auto& [token, answer] : std::exchange(waiting_, {}))

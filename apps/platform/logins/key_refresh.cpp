@@ -8,8 +8,10 @@ key_refresh::decision key_refresh::on_token(bool is_signed, instant now) {
   const bool wants_keys = !is_signed || !is_younger_than(max_age_ - max_age_ / 5, now);
   const bool starts_fetch = wants_keys && !is_fetching_ && now >= next_fetch_at_;
   if (starts_fetch) is_fetching_ = true;
-  // In an outage, each fetch may take until its timeout, so the old keys decide at once.
-  if (is_signed && is_younger_than(is_in_outage() ? max_age_in_outage_ : max_age_, now))
+  // In an outage, each fetch may take until its timeout, so the old keys decide at once. An idle node does
+  // not know whether the outage has ended.
+  const bool has_just_failed = is_in_outage() && now < next_fetch_at_ + outage_memory;
+  if (is_signed && is_younger_than(has_just_failed ? max_age_in_outage_ : max_age_, now))
     return {token_verdict::accept, starts_fetch};
   return {is_fetching_ ? token_verdict::wait : after_waiting(is_signed, now), starts_fetch};
 }

@@ -20,6 +20,8 @@ class key_refresh {
  public:
   /// Forged tokens cause at most one fetch in this time.
   static constexpr duration cooldown = std::chrono::seconds{5};
+  /// An outage is assumed to go on for this long after the next fetch is due.
+  static constexpr duration outage_memory = std::chrono::seconds{30};
 
   key_refresh(duration max_age, duration max_age_in_outage)
       : max_age_{max_age}, max_age_in_outage_{std::max(max_age, max_age_in_outage)} {}

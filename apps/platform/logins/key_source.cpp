@@ -86,14 +86,9 @@ void require_valid_providers(const std::vector<identity_provider>& providers) {
 }
 
 later<std::vector<signing_key>> fetch_keys(const identity_provider& provider) {
-  const auto read = [](const json_value& document) {
-    auto keys = read_key_set(document);
-    if (keys.empty()) throw std::runtime_error{"the response has no usable key for signatures"};
-    return keys;
-  };
   return find_keys_url(provider)
-      .then([client = provider.client, read](const std::string& url) {
-        return read_document<std::vector<signing_key>>(client, url, read);
+      .then([client = provider.client](const std::string& url) {
+        return read_document<std::vector<signing_key>>(client, url, &read_key_set);
       })
       .within(std::chrono::seconds{5});
 }

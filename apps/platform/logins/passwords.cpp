@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/parts/passwords.hpp"
 
+#include <sys/mman.h>
+
 #include <array>
-#include <cerrno>
 
 #include "base64.hpp"
 #include "bulwark/actors/handlers.hpp"
@@ -11,6 +12,7 @@
 #include "bulwark/supervision/actor_child.hpp"
 #include "bulwark/supervision/routed_child.hpp"
 #include "local_part.hpp"
+#include "stored_hash.hpp"
 
 namespace bulwark::logins {
 
@@ -66,9 +68,17 @@ caf::expected<std::string> salted_hash(const std::string& password, const passwo
                       password.size(), logins::bytes_of(salt), options.passes, options.memory_bytes,
                       crypto_pwhash_ALG_ARGON2ID13) != 0)
     return lack_of_memory();
-  return "$argon2id$v=19$m=" + std::to_string(options.memory_bytes / 1024) +
-         ",t=" + std::to_string(options.passes) + ",p=1$" + logins::to_unpadded_base64(salt) + '$' +
-         logins::to_unpadded_base64(digest);
+  return logins::stored_hash{.memory_kib = static_cast<std::uint32_t>(options.memory_bytes / 1024),
+                             .passes = options.passes,
+                             .lanes = 1,
+                             .salt = logins::to_unpadded_base64(salt),
+                             .digest = logins::to_unpadded_base64(digest)}
+      .text();
+}
+
+bool can_map(std::size_t bytes) {
+  void* memory = ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return memory != MAP_FAILED && ::munmap(memory, bytes) == 0;
 }
 
 caf::expected<bool> matches_hash(const logins::password_check& check, const password_options& options) {
@@ -76,12 +86,15 @@ caf::expected<bool> matches_hash(const logins::password_check& check, const pass
     if (const auto unused = salted_hash(check.password, options); !unused) return unused.error();
     return false;
   }
-  if (::crypto_pwhash_str_needs_rehash(check.hash.c_str(), options.passes, options.memory_bytes) < 0)
-    return detail::internal_error("the stored text is not a password hash of Argon2id or Argon2i");
-  errno = 0;
-  if (::crypto_pwhash_str_verify(check.hash.c_str(), check.password.data(), check.password.size()) == 0)
+  const auto hash = logins::stored_hash::parse(check.hash);
+  if (!hash)
+    return detail::internal_error(
+        "the stored text is not a password hash of Argon2id or Argon2i, in version 19 and with a digest of "
+        "at least 16 bytes");
+  if (::crypto_pwhash_str_verify(hash->text().c_str(), check.password.data(), check.password.size()) == 0)
     return true;
-  if (errno == ENOMEM) return lack_of_memory();
+  // libsodium reports a failed allocation as a wrong password.
+  if (!can_map(std::size_t{hash->memory_kib} * 1024)) return lack_of_memory();
   return false;
 }
 
@@ -143,9 +156,9 @@ later<bool> verify_password(const services& names, std::string password, std::st
 }
 
 bool password_needs_rehash(const std::string& hash, const password_options& options) {
-  start_sodium();
-  return !hash.starts_with(crypto_pwhash_argon2id_STRPREFIX) ||
-         ::crypto_pwhash_str_needs_rehash(hash.c_str(), options.passes, options.memory_bytes) != 0;
+  const auto stored = logins::stored_hash::parse(hash);
+  return !stored || stored->algorithm != "argon2id" || stored->passes != options.passes ||
+         stored->memory_kib != options.memory_bytes / 1024;
 }
 
 }  // namespace bulwark

@@ -115,6 +115,24 @@ TEST_F(jwts, a_new_key_works_at_once_and_a_withdrawn_key_stops_working) {
   EXPECT_EQ(fetches, 3);
 }
 
+TEST_F(jwts, an_empty_key_set_withdraws_all_keys) {
+  EXPECT_EQ(status_for(token_of('a')), 200u);
+  published = "";
+  cluster.advance(6min);
+  EXPECT_EQ(status_for(token_of('a')), 503u);
+}
+
+TEST_F(jwts, an_idle_node_does_not_assume_that_an_outage_goes_on) {
+  EXPECT_EQ(status_for(token_of('a')), 200u);
+  hangs = true;
+  cluster.advance(6min);
+  EXPECT_EQ(status_for(token_of('a')), 200u);
+  hangs = false;
+  published = "b";
+  cluster.advance(1min);
+  EXPECT_EQ(status_for(token_of('a')), 401u);
+}
+
 TEST_F(jwts, forged_tokens_cause_few_fetches) {
   for (int attempt = 0; attempt < 100; ++attempt) {
     EXPECT_EQ(status_for(token_of(static_cast<char>('b' + attempt % 20))), 401u);
@@ -193,8 +211,14 @@ TEST(passwords, a_hash_is_salted_and_matches_only_its_password) {
   EXPECT_TRUE(
       matches("correct horse", "$argon2id$v=19$m=32,t=1,p=4$Qv1OHvWveZ1/96ojdMKtaQ$Hd9cvn2/17VPAmLlbuSE5A"));
   EXPECT_TRUE(matches("pässword", "$argon2i$v=19$m=8,t=3,p=1$F5mztb4uWm+eK4s4DS16rg$QY683uNhDLOMH19art9zvw"));
-  EXPECT_THAT(error_sentence(node.try_await(verify_password(node.services(), "a", "$2b$12$abc")).error()),
-              HasSubstr("not a password hash"));
+  // Some libraries have longer digests, and another order of the parameters.
+  EXPECT_TRUE(matches("long",
+                      "$argon2id$v=19$m=8,p=1,t=1$ew6UnTpxNQsc7xFA9YzP0A$eISN5VxeMBZdFt84p8/935m0/"
+                      "+0lfp0at4nD3xnw7zQ0u3c1d+E9xkB5M/oz/0calqPXCU2O3HM52fNKsjRyGw"));
+  for (const string& other :
+       {string{"$2b$12$abc"}, hash.substr(0, hash.size() - 23), hash + "$", string{"$argon2id$v=19$m=8"}})
+    EXPECT_THAT(error_sentence(node.try_await(verify_password(node.services(), "a", other)).error()),
+                HasSubstr("not a password hash"));
 }
 
 TEST(passwords, a_flood_is_refused_and_a_crashed_worker_returns) {

@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import re
+import resource
 import subprocess
 import threading
 import time
@@ -135,10 +136,24 @@ class Logins(unittest.TestCase):
         for wrong in ({"password": "correct horse"}, {"email": "bob@example.org"}):
             self.assertEqual(self.call("", "POST", "/login", ada | wrong).status, 401)
         token = json.loads(self.call("", "POST", "/login", ada).text)
+        for path, body in (("/orders/" + "o" * 200, {}), ("/orders/far", {"address": "x" * 70000})):
+            self.assertEqual(self.call(token, "PUT", path, {"cents": 500} | body).status, 400)
         self.assertEqual(self.call(token, "PUT", "/orders/o%201", {"cents": 500}).status, 201)
         client = [os.environ["FLEET_CLIENT"], f"http://127.0.0.1:{self.cluster.http(2)}", f"http://127.0.0.1:{self.cluster.http(1)}", token]
         self.assertEqual(subprocess.check_output([*client, "o 1"], text=True), "o 1 costs 500 cents\n")
         self.assertIn("404: there is no such order", subprocess.run([*client, "o2"], text=True, capture_output=True, check=False).stderr)
+
+    def test_a_lack_of_memory_is_no_wrong_password(self):
+        ada = {"email": "ada@example.org", "password": "correct horse"}
+        until(lambda: self.call("", "POST", "/customers", ada).status == 201, "a sign-up")
+        self.assertEqual(self.call("", "POST", "/login", ada).status, 200)
+        node = json.loads(self.cluster.run("ps", "-o", "json").stdout)[0]["pid"]
+        used = int(re.search(r"VmData:\s*(\d+)", pathlib.Path(f"/proc/{node}/status").read_text())[1]) << 10
+        usual = resource.prlimit(node, resource.RLIMIT_DATA)
+        resource.prlimit(node, resource.RLIMIT_DATA, (used + (18 << 20), usual[1]))  # A hash takes 19 MiB.
+        self.assertEqual(self.call("", "POST", "/login", ada).status, 503)
+        resource.prlimit(node, resource.RLIMIT_DATA, usual)
+        until(lambda: self.call("", "POST", "/login", ada).status == 200, "a login")
 
 
 if __name__ == "__main__":
