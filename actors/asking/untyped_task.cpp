@@ -80,7 +80,7 @@ class conversion_step final : public task_step {
 
 /// Collects the values of concurrent tasks.
 struct gathered_values {
-  void receive(std::size_t index, void* value, caf::error error) {
+  void receive(std::size_t index, void* value, const caf::error& error) {
     if (!rest) return;
     if (!value)
       return std::exchange(rest, nullptr)->receive(nullptr, may_change ? after_a_change(error) : error);
@@ -136,6 +136,7 @@ untyped_task::~untyped_task() = default;
 
 untyped_task untyped_task::then(const task_step* next) const { return chain(*this, next, step_input::value); }
 
+// NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the task owns the step
 untyped_task untyped_task::then(conversion next) const { return then(new conversion_step{next}); }
 
 untyped_task untyped_task::otherwise(const task_step* fallback) const {
@@ -196,8 +197,8 @@ untyped_task untyped_task::all_of(std::vector<untyped_task> tasks, const value_c
             {values.create(tasks.size()), values.destroy}, values.store, tasks.size(), may_change, rest});
         if (tasks.empty()) return rest->receive(state->values.get(), {});
         for (std::size_t index = 0; index < tasks.size() && state->rest; ++index)
-          tasks[index].start(context, receiver_of([state, index](void* value, caf::error error) {
-                               state->receive(index, value, std::move(error));
+          tasks[index].start(context, receiver_of([state, index](void* value, const caf::error& error) {
+                               state->receive(index, value, error);
                              }));
       },
       has_coroutine);

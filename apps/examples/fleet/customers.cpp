@@ -39,7 +39,7 @@ string lower_case(string text) {
 later<string> sign_up(const credentials& given, const rest::request& call) {
   if (given.email.find('@') == string::npos || given.password.size() < 8)
     return refuse(400, "expected an e-mail address, and a password of at least eight characters");
-  const auto id = "c" + rest::new_token().substr(0, 20);
+  auto id = "c" + rest::new_token().substr(0, 20);
   return hash_password(call.names, given.password).then([=, names = call.names](const string& hash) {
     return ask(names.keyed("account")[id], 8s, open_account{lower_case(given.email), hash}).then([id] {
       return id;
@@ -55,7 +55,7 @@ later<string> log_in(const credentials& given, const rest::request& call) {
         return verify_password(names, given.password, found.state.password_hash)
             .then([=](bool matches) -> later<string> {
               if (!matches) return refuse(401, "the e-mail address or the password is wrong");
-              const auto token = rest::new_token();
+              auto token = rest::new_token();
               const auto stored = names.keyed("session")[rest::token_digest(token)];
               return ask(stored, 8s, open_session{found.key}).then([token] { return token; });
             });

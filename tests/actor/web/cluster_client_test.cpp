@@ -40,9 +40,8 @@ TEST(client_requests, what_no_url_can_carry_is_an_error) {
 
 TEST(client_retries, all_nodes_are_tried_at_once_and_rounds_back_off) {
   fronts::call_retries retries{3, true};
-  std::vector<duration> delays;
-  for (int attempt = 0; attempt < 6; ++attempt)
-    delays.push_back(retries.on_failure({request_outcome::not_done}, 1min, 0.5).value());
+  std::vector<duration> delays(6);
+  for (auto& delay : delays) delay = retries.on_failure({request_outcome::not_done}, 1min, 0.5).value();
   EXPECT_THAT(delays, ElementsAre(0ms, 0ms, 50ms, 0ms, 0ms, 100ms));
   EXPECT_EQ(retries.on_failure({request_outcome::not_done, 429, 2s}, 1min, 0.5), 2s);
   EXPECT_FALSE(retries.on_failure({request_outcome::not_done, 429, 2min}, 1min, 0.5));

@@ -184,6 +184,7 @@ concept behaviour_argument = !std::is_convertible_v<Argument, keyed_options>;
 /// Creates a keyed_kind from a behaviour. `arguments` are copied once, and all actors share that copy.
 /// An object in std::ref() or std::cref() is not copied, and must outlive them.
 template <class State, class... Parameters, class... Arguments>
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the name is moved
 [[nodiscard]] consensus::keyed_kind keyed_kind_of(std::string name, const keyed_options& options,
                                                   caf::behavior (*behaviour)(keyed_actor<State>*,
                                                                              Parameters...),
