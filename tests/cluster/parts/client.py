@@ -30,7 +30,7 @@ class Client(unittest.TestCase):
         self.assertIn("[  PASSED  ] 1 test", client.communicate(timeout=180)[0])
 
     def column(self, name):
-        return [node[name] for node in json.loads(self.cluster.run("ps", "-o", "json").stdout)]
+        return [node.get(name) for node in json.loads(self.cluster.run("ps", "-o", "json").stdout)]
 
     def test_calls_return_answers_and_explain_errors(self):
         self.finish(self.start("without_nodes"))
