@@ -4,7 +4,7 @@
 #   cmake -B build -D CMAKE_PREFIX_PATH=/opt/bulwark     uses an installed bulwark
 #   cmake -B build -D BULWARK_GIT_URL=URL_OR_PATH        clones bulwark, and builds it with the application
 #
-# While you develop, add -D HELLO_QUICK_EDITS=ON. Your own sources then compile in about half the time, and bulwark stays optimized.
+# While you develop, add -D HELLO_QUICK_EDITS=ON. Your own sources then compile about a third faster, and bulwark stays optimized.
 cmake_minimum_required(VERSION 3.25)
 project(hello LANGUAGES CXX)
 
