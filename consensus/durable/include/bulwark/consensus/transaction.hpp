@@ -107,7 +107,7 @@ auto transact(const services& names, const std::string& name, const std::vector<
               const transaction_options& options = {}) {
   return detail::with_result_type<detail::transaction_result<Body>>(
       detail::run_transaction({names, name, keys, detail::erase_body(std::move(body)), options}));
-}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the temporary owns the function
+}
 
 /// Works like transact() for a body that changes nothing. It sees up to 1024 keys as of one moment.
 template <class Body>
@@ -117,6 +117,6 @@ auto transact_read_only(const services& names, const std::vector<caf::actor>& ke
              detail::run_transaction(
                  {names, std::nullopt, keys, detail::erase_body(std::move(body)), options}))
       .reads_only();
-}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the temporary owns the function
+}
 
 }  // namespace bulwark
