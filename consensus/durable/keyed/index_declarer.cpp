@@ -28,7 +28,7 @@ class index_declarer final : public system_actor {
   caf::behavior make_behavior() override {
     // The hosts declare the indexes of a new cluster, which then are complete by the first look.
     bulwark::detail::wait_then(this, progress_period, [this] { declare(); });
-    return {[](caf::unit_t) {}};
+    return {[](const caf::unit_t&) {}};
   }
 
   void on_exit() override {
