@@ -32,14 +32,15 @@ function(bulwark_test_properties result timeout slots label)
   set(${result} ${properties} PARENT_SCOPE)
 endfunction()
 
-# bulwark_test(<name> [LABELS l...] [TIMEOUT s] [SLOTS n] [ON_DISK] DEPENDS t... SOURCES s... [PCH h...])
+# bulwark_test(<name> [LABELS l...] [TIMEOUT s] [SLOTS n] [ON_DISK] [NO_SUPPRESSED_LEAKS] DEPENDS t... SOURCES s... [PCH h...])
 #
 # A GoogleTest program whose cases ctest lists one by one. The label "fast" puts it into the sanitizer runs as well, and into the
 # target fast_tests. GoogleTest is precompiled; PCH adds to that. ON_DISK is for tests of storage: their temporary files stay on
 # a real disk when tests/run keeps those of the others in memory, and only one of them runs at a time. The cases that match one
-# of the patterns in SLOW_CASES get no labels, which keeps them out of the sanitizer runs.
+# of the patterns in SLOW_CASES get no labels, which keeps them out of the sanitizer runs. With NO_SUPPRESSED_LEAKS, even the
+# leaks in tests/leaks_of_caf.txt fail a test.
 function(bulwark_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "ON_DISK" "TIMEOUT;SLOTS" "DEPENDS;SOURCES;LABELS;PCH;SLOW_CASES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "ON_DISK;NO_SUPPRESSED_LEAKS" "TIMEOUT;SLOTS" "DEPENDS;SOURCES;LABELS;PCH;SLOW_CASES")
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "bulwark_test(${name}): unexpected ${arg_UNPARSED_ARGUMENTS}")
   endif()
@@ -75,9 +76,10 @@ function(bulwark_test name)
     bulwark_test_properties(slow_properties "${arg_TIMEOUT}" "${arg_SLOTS}" "")
     gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60 TEST_FILTER "${slow_cases}" PROPERTIES ${slow_properties})
   endif()
-  gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60 ${filter}
-    PROPERTIES ${properties}
-      ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
+  if(NOT arg_NO_SUPPRESSED_LEAKS)
+    list(APPEND properties ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
+  endif()
+  gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60 ${filter} PROPERTIES ${properties})
 endfunction()
 
 # bulwark_test_coroutines(<name>): without optimization, any clang runs the program's tests of coroutines, so that CI covers them.

@@ -82,6 +82,11 @@ void virtual_multiplexer::stop_broker() {
   broker->context(this);
   broker->quit();
   broker->finalize();
+#if CAF_MAJOR_VERSION == 0
+  // A broker skips this step, which closes its mailbox. Its next heartbeat timer would then stay in there,
+  // and keep the broker alive as the sender.
+  broker->scheduled_actor::cleanup({}, this);  // NOLINT(bugprone-parent-virtual-call)
+#endif
   run();
 }
 
