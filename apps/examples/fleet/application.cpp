@@ -7,9 +7,9 @@ namespace {
 std::vector<application_part> parts_of(const settings& config) {
   const call_policy per_customer{"customers",
                                  {.rate = {.calls = config.requests_per_second, .per_caller = true}}};
-  backend app{.policies = {per_customer}, .open_routes = {rest::files("/", config.web_dir)}};
+  backend app{.policies = {per_customer}};
   for (const auto add : {add_customers, add_orders, add_dispatch, add_invoices}) add(app, config);
-  auto routes = app.open_routes;
+  std::vector<http_offer> routes{rest::files("/", config.web_dir)};
   for (const auto& route : app.customer_routes) routes.push_back(route.with_policy(per_customer));
   for (const auto& route : app.staff_routes)
     routes.push_back(route.allow_if([](const rest::request& call) { return is_staff(call.identity); }));

@@ -22,7 +22,7 @@ struct backend {
   std::vector<call_policy> policies{};
   std::vector<workflow_kind> workflows{};
   std::vector<http_offer> customer_routes{};  ///< These have a rate limit. Anonymous callers share one.
-  std::vector<http_offer> staff_routes{}, open_routes{};
+  std::vector<http_offer> staff_routes{};
 };
 void add_customers(backend& app, const settings& config);
 void add_orders(backend& app, const settings& config);

@@ -305,7 +305,9 @@ std::string ps_json(const cluster_view& view) {
   const auto partitions = partitions_in(view);
   for (const auto& node : view.nodes) {
     list.push_back(node_json(node));
-    if (list.back().at("app_version").is_null()) list.back().erase("app_version");
+    for (const auto& listed : ps_fields())
+      if (listed.column.is_optional && list.back().at(listed.ps_key()).is_null())
+        list.back().erase(listed.ps_key());
     const auto [stored, led] = replicas_and_leaders(partitions, node.id);
     if (partitions.count > 0) list.back().update({{"partitions", stored}, {"leads", led}});
   }

@@ -21,7 +21,7 @@ struct status_column {
   int position = 0;  ///< Columns are sorted by this number.
   const char* title = nullptr;
   column_format format = column_format::text;
-  bool is_optional = false;  ///< The table has this column only if a node has a value for it.
+  bool is_optional = false;  ///< `ps` shows this field only where a node has a value for it.
 };
 
 /// The JSON type that a metric is read from. A value of another type yields no sample.

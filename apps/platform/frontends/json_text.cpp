@@ -70,6 +70,12 @@ json_value read_json(std::string_view text) {
   return take_json_value(parsed, 0);
 }
 
+std::string text_member(const json_value& object, std::string_view name) {
+  const auto* member = detail::find_member(object, name);
+  const auto* text = member ? std::get_if<std::string>(&member->is) : nullptr;
+  return text ? *text : std::string{};
+}
+
 bool looks_like_form(std::string_view text) {
   constexpr std::string_view blanks_and_byte_order_mark = " \t\r\n\xEF\xBB\xBF";
   return text.find_first_not_of(blanks_and_byte_order_mark) != text.find_first_of("{[\"") &&

@@ -11,6 +11,9 @@ namespace bulwark {
 /// Parses JSON. Throws json_mismatch with the position of a syntax error, or if nesting exceeds 64 levels.
 [[nodiscard]] json_value read_json(std::string_view text);
 
+/// Returns an empty string if the member is missing or is no string.
+[[nodiscard]] std::string text_member(const json_value& object, std::string_view name);
+
 /// Estimates the memory that JSON or a form takes once it is parsed, apart from its strings.
 [[nodiscard]] std::size_t parsed_size_of(std::string_view text);
 

@@ -3,7 +3,6 @@
 
 #include "base64.hpp"
 #include "bulwark/actors/refuse.hpp"
-#include "frontends/json_text.hpp"
 
 namespace bulwark::logins {
 

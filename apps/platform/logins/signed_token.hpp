@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bulwark/parts/jwt.hpp"
+#include "frontends/json_text.hpp"
 #include "signing_keys.hpp"
 
 namespace bulwark::logins {

@@ -12,6 +12,7 @@
 #include <array>
 
 #include "base64.hpp"
+#include "frontends/json_text.hpp"
 
 namespace bulwark::logins {
 
@@ -168,12 +169,6 @@ std::vector<signing_key> read_key_set(const json_value& document) {
     if (auto key = read_key(source); key.key) keys.push_back(std::move(key));
   }
   return keys;
-}
-
-std::string text_member(const json_value& object, std::string_view name) {
-  const auto* member = detail::find_member(object, name);
-  const auto* text = member ? std::get_if<std::string>(&member->is) : nullptr;
-  return text ? *text : std::string{};
 }
 
 bool is_or_contains(const json_value& value, std::string_view text) {

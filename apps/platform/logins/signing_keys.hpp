@@ -40,8 +40,6 @@ struct signing_key {
 /// is no key set.
 [[nodiscard]] std::vector<signing_key> read_key_set(const json_value& document);
 
-/// Returns an empty string if the member is missing or is no string.
-[[nodiscard]] std::string text_member(const json_value& object, std::string_view name);
 /// Returns whether the value is this string, or a list that contains it.
 [[nodiscard]] bool is_or_contains(const json_value& value, std::string_view text);
 

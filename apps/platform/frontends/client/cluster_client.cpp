@@ -22,10 +22,8 @@ void cluster_client::run_untyped(const detail::untyped_call& request, const call
   const auto response = nodes_->send(request.route, sent, options);
   if (!request.read_answer) return;
   try {
-    detail::response_style.apply([&] {
-      constexpr int schema_depth = 6;
-      request.read_answer(detail::read_known_fields(response.body, request.answer_schema(schema_depth)));
-    });
+    detail::response_style.apply(
+        [&] { request.read_answer(detail::read_known_fields(response.body, *request.answer_schema)); });
   } catch (const json_mismatch& problem) {
     call_failed failure{
         request.route + " has succeeded, but its response does not match its type: " + problem.what(),

@@ -18,12 +18,6 @@ namespace {
 
 constexpr duration longest_call = std::chrono::hours{24 * 365};
 
-std::string text_in(const json_value& body, std::string_view name) {
-  const auto* member = find_member(body, name);
-  const auto* text = member ? std::get_if<std::string>(&member->is) : nullptr;
-  return text ? *text : std::string{};
-}
-
 json_value error_body_of(const incoming_response& response) try {
   return read_json(response.body);
 } catch (const json_mismatch&) {
@@ -31,7 +25,7 @@ json_value error_body_of(const incoming_response& response) try {
 }
 
 request_outcome outcome_of_response(const incoming_response& response, const json_value& body) {
-  const auto told = text_in(body, "outcome");
+  const auto told = text_member(body, "outcome");
   if (told == "unknown") return request_outcome::unknown;
   if (told == "not_done" || response.status == 408 || response.status == 429)
     return request_outcome::not_done;
@@ -45,14 +39,14 @@ call_failed failure_of(const std::string& route, const std::string& url,
   if (!response)
     return {route + " has failed: " + error_sentence(response.error()), outcome_of(response.error())};
   const auto body = error_body_of(*response);
-  const auto reason = text_in(body, "error");
+  const auto reason = text_member(body, "error");
   call_failed failure{route + " has failed: " + fronts::parsed_url{url}.origin() + " responded with status " +
                           std::to_string(response->status) + (reason.empty() ? "" : ": " + reason),
                       outcome_of_response(*response, body)};
   failure.status = response->status;
   failure.reason = reason;
-  failure.field = text_in(body, "field");
-  failure.trace_id = text_in(body, "trace_id");
+  failure.field = text_member(body, "field");
+  failure.trace_id = text_member(body, "trace_id");
   if (failure.trace_id.empty()) failure.trace_id = response->headers.value_of("X-Trace-Id");
   return failure;
 }

@@ -67,7 +67,7 @@ struct untyped_call {
   json_value default_message{};
   /// Decodes the response. It is empty if any body is accepted. It may throw json_mismatch.
   std::function<void(const json_value&)> read_answer{};
-  json_value (*answer_schema)(int depth) = nullptr;
+  const json_value* answer_schema = nullptr;
 };
 }  // namespace detail
 
@@ -131,7 +131,8 @@ class cluster_client {
     Answer answer{};
     if constexpr (!std::is_same_v<Answer, done>) {
       request.read_answer = [&answer](const json_value& value) { answer = from_json<Answer>(value); };
-      request.answer_schema = json_schema<Answer>;
+      static const auto schema = detail::response_style.apply([] { return json_schema<Answer>(); });
+      request.answer_schema = &schema;
     }
     run_untyped(request, options);
     return answer;
