@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 cmake_minimum_required(VERSION 3.25)
-project(bulwark VERSION 0.2.0 LANGUAGES CXX DESCRIPTION "Fault-tolerant services on the C++ Actor Framework")
+project(bulwark VERSION 0.3.0 LANGUAGES CXX DESCRIPTION "Fault-tolerant services on the C++ Actor Framework")
 
 option(BULWARK_BUILD_APPS "Build the programs in apps/" ${PROJECT_IS_TOP_LEVEL})
 option(BULWARK_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})

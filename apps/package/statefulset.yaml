@@ -65,7 +65,7 @@ spec:
             matchLabels: {app: bulwark}
       containers:
         - name: bulwark
-          image: registry.example/bulwark:0.2.0
+          image: registry.example/bulwark:0.3.0
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             # Kubernetes 1.35 and later copy this label from the machine to the pod. Without it, the node has no zone.

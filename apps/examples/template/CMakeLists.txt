@@ -21,7 +21,7 @@ if(BULWARK_GIT_URL)
   FetchContent_Declare(bulwark GIT_REPOSITORY "${BULWARK_GIT_URL}" GIT_TAG "${BULWARK_GIT_TAG}")
   FetchContent_MakeAvailable(bulwark)
 else()
-  find_package(bulwark 0.2 REQUIRED COMPONENTS program testkit)
+  find_package(bulwark 0.3 REQUIRED COMPONENTS program testkit)
 endif()
 
 option(HELLO_QUICK_EDITS "Compile the sources of the application without optimization" OFF)
