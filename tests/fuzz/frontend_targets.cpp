@@ -7,14 +7,43 @@
 #include <cerrno>
 #include <stdexcept>
 
+#include "bulwark/actors/byte_string.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/parts/http_front.hpp"
 #include "bulwark/parts/line_front.hpp"
+#include "bulwark/parts/rest.hpp"
+#include "frontends/url_text.hpp"
 #include "running_frontend.hpp"
 #include "targets.hpp"
 
 namespace bulwark::fuzz {
+
+enum class colour : std::uint8_t { red, green };
+BULWARK_ENUM(colour, red, green)
+struct parcel {
+  std::uint8_t pieces = 0;
+  float weight = 0;
+};
+BULWARK_FIELDS(parcel)
+struct cargo {
+  std::variant<double, parcel> load{};
+  std::map<int, std::optional<parcel>> parcels{};
+};
+BULWARK_FIELDS(cargo)
+/// It has one field of each kind that can come from a URL or a form.
+struct shipment {
+  std::int64_t id = 0;
+  bool is_urgent = false;
+  colour label = colour::red;
+  std::vector<int> stops{};
+  std::optional<std::string> note{};
+  std::chrono::system_clock::time_point due{};
+  std::chrono::milliseconds window{};
+  byte_string photo{};
+};
+BULWARK_FIELDS(shipment)
+
 namespace {
 
 sockaddr_in loopback_at(std::uint16_t port) { return {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}}; }
@@ -49,6 +78,35 @@ void run_http(std::string_view bytes) {
   const auto answer = frontend.exchange(bytes);
   const bool is_blank = bytes.find_first_not_of("\r\n") == std::string_view::npos;
   BULWARK_INVARIANT(is_blank ? answer.empty() : answer.starts_with("HTTP/1.1 "));
+}
+
+/// The first line has the method and the target, the second is the type of the body, and the rest the body.
+void run_rest(std::string_view bytes) {
+  static const auto& frontend = *new running_frontend{[](front_options options) {
+    const auto echo = [](const shipment& message) { return message; };
+    using bulwark::rest::route;
+    return http_front({route("GET /shipments/{id}", echo), route("PUT /shipments/{id}", echo),
+                       route("POST /cargo", [](const cargo& message) { return message; })},
+                      std::move(options));
+  }};
+  auto request =
+      std::string{fronts::take_until(bytes, '\n')} + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: ";
+  request += std::string{fronts::take_until(bytes, '\n')} + "\r\nContent-Length: ";
+  const auto answer =
+      frontend.exchange(request + std::to_string(bytes.size()) + "\r\n\r\n" + std::string{bytes});
+  expect(answer.starts_with("HTTP/1.1 ") && !answer.starts_with("HTTP/1.1 500"),
+         "bad input is the client's fault");
+}
+
+std::vector<std::string> rest_requests() {
+  return {
+      "GET "
+      "/shipments/-7?is_urgent=true&label=green&stops=1&stops=2&note=a%20b&due=2030-01-31T12:00:00.250Z\n\n",
+      "PUT /shipments/7\napplication/x-www-form-urlencoded\nis_urgent=on&stops=3&window=1500&photo=AP8%3D",
+      "PUT /shipments/7\napplication/json\n"
+      R"({"note":null,"window":1500,"due":"2030-01-31T12:00:00+02:00","photo":"AP8=","stops":[1]})",
+      "POST /cargo\napplication/json\n"
+      R"({"load":{"type":"parcel","value":{"pieces":255,"weight":1.5e3}},"parcels":{"-1":{},"2":null}})"};
 }
 
 void run_lines(std::string_view bytes) {
@@ -113,7 +171,9 @@ std::string running_frontend::exchange(std::string_view bytes) const {
 }
 
 std::vector<target> frontend_targets() {
-  return {{"http", run_http, http_requests}, {"lines", run_lines, request_lines}};
+  return {{"http", run_http, http_requests},
+          {"rest", run_rest, rest_requests, 1000},
+          {"lines", run_lines, request_lines}};
 }
 
 }  // namespace bulwark::fuzz

@@ -42,7 +42,7 @@ TEST_P(decoders, take_good_and_bad_bytes_alike) {
   const auto examples = tested.examples();
   random_stream dice{42};
   for (const auto& one : examples) tested.run(one);
-  for (int round = 0; round < 4000; ++round)
+  for (int round = 0; round < tested.quick_rounds; ++round)
     tested.run(changed(examples[dice.below(examples.size())], examples, dice));
   tested.run({});
 }

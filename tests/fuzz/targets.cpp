@@ -25,12 +25,6 @@ namespace {
 
 using namespace consensus;
 
-void expect(bool holds, const char* what) {
-  if (holds) return;
-  std::fprintf(stderr, "does not hold: %s\n", what);
-  std::abort();
-}
-
 value two_commands() { return {{command{node_id{1}, 2, 3, "one"}, command{node_id{2}, 3, 4, ""}}}; }
 
 // -- packets of peers -----------------------------------------------------------------------------------
@@ -315,6 +309,12 @@ std::vector<std::string> members_words() {
 
 }  // namespace
 
+void expect(bool holds, const char* what) {
+  if (holds) return;
+  std::fprintf(stderr, "does not hold: %s\n", what);
+  std::abort();
+}
+
 static std::vector<target> list_targets() {
   std::vector<target> all{
       {"packet", run_packet, packets},         {"record", run_record, records},
@@ -324,7 +324,8 @@ static std::vector<target> list_targets() {
       {"members", run_members, members_words}, {"configuration", run_configuration, configurations},
   };
 #ifdef BULWARK_FUZZ_FRONTENDS
-  for (const auto& frontend : frontend_targets()) all.push_back(frontend);
+  for (const auto& more : {frontend_targets(), store_targets(), text_targets()})
+    all.insert(all.end(), more.begin(), more.end());
 #endif
   return all;
 }
