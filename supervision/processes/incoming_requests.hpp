@@ -23,7 +23,7 @@ class incoming_requests {
             .first->second;
     if (cancellation.stop_possible())
       added.on_cancel = std::make_unique<cancel_callback>(cancellation, [this, id] {
-        channel_.send({frame_kind::cancel, id});
+        channel_.notify({frame_kind::cancel, id});
       });
   }
 
@@ -45,7 +45,7 @@ class incoming_requests {
     for (auto next = open_.begin(); next != open_.end();) {
       const auto& [id, waiting] = *next++;
       if (waiting.deadline > now) continue;
-      channel_.send({frame_kind::forget, id});
+      channel_.notify({frame_kind::forget, id});
       answer(id, caf::make_message(caf::make_error(caf::sec::request_timeout)));
     }
   }

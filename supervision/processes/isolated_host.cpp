@@ -60,17 +60,22 @@ std::function<void()> isolated_host::receive(const caf::actor& actor,
   return turn;
 }
 
+void isolated_host::report(frame_kind kind, std::uint64_t id, const caf::error& reason) {
+  if (const auto problem = link_.send({kind, id, reason ? caf::make_message(reason) : caf::message{}}))
+    link_.notify({kind, id, caf::make_message(problem)});
+}
+
 void isolated_host::exit_with(const caf::error& reason) {
   std::fflush(nullptr);
-  link_.send({.kind = frame_kind::exited, .content = reason ? caf::make_message(reason) : caf::message{}});
+  report(frame_kind::exited, 0, reason);
   ::_exit(0);
 }
 
 /// Even a one-way message becomes a request, because only requests have an ID.
 std::function<void()> isolated_host::deliver(const caf::actor& actor, process_frame frame) {
   if (frame.is_unreadable) {
-    link_.send({frame_kind::answer, frame.id, std::move(frame.content)});
-    link_.send({frame_kind::turn_ended, frame.id});
+    link_.notify({frame_kind::answer, frame.id, std::move(frame.content)});
+    link_.notify({frame_kind::turn_ended, frame.id});
     return {};
   }
   const auto request = caf::make_message_id(frame.id);
@@ -115,7 +120,7 @@ void isolated_host::send_answer(letter answer) {
   // An actor that exits rejects its queued message, but the parent gives that to the successor.
   if (!message || !message.mapped().needs_answer || message.mapped().progress != phase::begun) return;
   if (const auto problem = (link_.*send)({frame_kind::answer, id, std::move(answer.content)}))
-    link_.send({frame_kind::answer, id, lost_answer(problem)});
+    link_.notify({frame_kind::answer, id, lost_answer(problem)});
 }
 
 std::optional<std::uint64_t> isolated_host::begin_turn(const caf::mailbox_element& element) {
@@ -140,7 +145,7 @@ caf::invoke_message_result isolated_host::run_turn(
     const std::function<caf::invoke_message_result()>& consume) {
   const auto id = begin_turn(element);
   if (!id) return caf::invoke_message_result::dropped;
-  if (*id == 0) link_.send({frame_kind::turn_began});
+  if (*id == 0) link_.notify({frame_kind::turn_began});
   auto result = caf::invoke_message_result::consumed;
   caf::error exception;
   try {
@@ -158,11 +163,11 @@ caf::invoke_message_result isolated_host::run_turn(
   guard.unlock();
   if (exception) {
     // The parent applies the failure rules, and either kills this process or lets it resume.
-    link_.send({frame_kind::turn_failed, *id, caf::make_message(std::move(exception))});
+    report(frame_kind::turn_failed, *id, exception);
     guard.lock();
     resumed_.wait(guard, [this] { return !has_failed_; });
   } else if (!self.getf(caf::abstract_actor::is_shutting_down_flag)) {
-    link_.send({frame_kind::turn_ended, *id});
+    link_.notify({frame_kind::turn_ended, *id});
   }
   return result;
 }
@@ -173,7 +178,7 @@ caf::behavior isolated_host::run_start(service_actor& self, const std::function<
   handling_scope::add_signal_stack();
   try {
     auto behaviour = make();
-    if (!self.getf(caf::abstract_actor::is_shutting_down_flag)) link_.send({frame_kind::ready});
+    if (!self.getf(caf::abstract_actor::is_shutting_down_flag)) link_.notify({frame_kind::ready});
     return behaviour;
   } catch (...) {
     exit_with(error_of_exception(std::current_exception()));

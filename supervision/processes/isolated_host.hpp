@@ -41,6 +41,8 @@ class isolated_host {
   std::function<void()> deliver(const caf::actor& actor, process_frame frame);
   void control(const process_frame& frame);
   void send_answer(letter answer);
+  /// If the reason cannot be sent, the parent learns why not.
+  void report(frame_kind kind, std::uint64_t id, const caf::error& reason);
   /// Returns the ID of the parent's message, 0 for any other, or nothing if the message must be dropped.
   std::optional<std::uint64_t> begin_turn(const caf::mailbox_element& element);
 

@@ -67,7 +67,7 @@ void outgoing_requests::on_answer(caf::message_id request, caf::message content)
 
 void outgoing_requests::answer(std::uint64_t id_in_process, caf::message content) {
   if (const auto problem = channel_.send({frame_kind::answer, id_in_process, std::move(content)}))
-    channel_.send({frame_kind::answer, id_in_process, lost_answer(problem)});
+    channel_.notify({frame_kind::answer, id_in_process, lost_answer(problem)});
 }
 
 void outgoing_requests::expire(instant now) {

@@ -23,10 +23,10 @@ class parent_log_sink final : public spdlog::sinks::base_sink<spdlog::details::n
 
  private:
   void sink_it_(const spdlog::details::log_msg& line) override {
-    link_.send({.kind = frame_kind::log,
-                .trace = request_tracing::current(),
-                .text = {line.payload.data(), line.payload.size()},
-                .log_level = static_cast<std::uint8_t>(line.level)});
+    link_.notify({.kind = frame_kind::log,
+                  .trace = request_tracing::current(),
+                  .text = {line.payload.data(), line.payload.size()},
+                  .log_level = static_cast<std::uint8_t>(line.level)});
   }
   void flush_() override {}
 

@@ -19,7 +19,10 @@ class parent_link {
   /// Until this is called, frames cannot have content.
   void use_system(caf::actor_system& system);
 
-  caf::error send(process_frame frame);
+  /// Fails if the content cannot be encoded.
+  [[nodiscard]] caf::error send(process_frame frame);
+  /// Sends a frame without content of the application, which can always be encoded.
+  void notify(process_frame frame) { static_cast<void>(send(std::move(frame))); }
   /// Keeps the frame until the next one is sent, which saves the parent a wakeup.
   caf::error send_with_next(process_frame frame);
 

@@ -96,7 +96,7 @@ class process_actor final : public service_actor {
     const auto result = service_actor::consume(element);
     // If the exception has not come this far, a failure rule has resumed the actor.
     if (std::exchange(has_rethrown_, false)) {
-      connection_->channel.send({frame_kind::resume});
+      connection_->channel.notify({frame_kind::resume});
       report(availability::ready);
     }
     if (connection_ && result != caf::invoke_message_result::skipped) plan_next_wakeup();
@@ -137,7 +137,7 @@ class process_actor final : public service_actor {
     shared_connection_.store(connection_);
     auto& channel = connection_->channel;
     if (is_killed_) channel.kill();
-    channel.send({.kind = frame_kind::start, .text = definition.start_data, .key = child_id_});
+    channel.notify({.kind = frame_kind::start, .text = definition.start_data, .key = child_id_});
     await_ready();
     if (has_ended()) return exit_with_process();
     if (!is_virtual_)

@@ -149,7 +149,7 @@ void process_channel::kill_for(std::string violation) {
       process_->wait(check_period);
   };
   if (process_->crash_record() >= 0 && is_ready_ && is_busy()) {
-    send({frame_kind::report_stack});
+    notify({frame_kind::report_stack});
     await_exit(stack_timeout);
   }
   process_->kill();

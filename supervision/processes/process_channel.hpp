@@ -20,7 +20,10 @@ class process_channel {
   process_channel(std::string label, std::unique_ptr<worker_process> process,
                   std::unique_ptr<process_protocol> protocol, const process_options& limits);
 
-  caf::error send(process_frame frame);
+  /// Fails if the content cannot be encoded.
+  [[nodiscard]] caf::error send(process_frame frame);
+  /// Sends a frame without content of the application, which can always be encoded.
+  void notify(process_frame frame) { static_cast<void>(send(std::move(frame))); }
   void kill() const { process_->kill(); }
   /// Kills the process and its group, and waits for that.
   void reap() { process_->reap(); }

@@ -50,6 +50,7 @@ caf::behavior working(service_actor* self, std::string_view greeting) {
         ++*count;
         native_faults::commit(request.fault);
         if (request.fault == "quit") self->quit();
+        if (request.fault == "huge exception") throw std::runtime_error{std::string(65 << 20, 'x')};
         return std::string{greeting} + ' ' + std::to_string(*count) + request.fault;
       },
       [self](const fail_afterwards& request) { self->send(self, work{request.fault}); },
@@ -187,6 +188,12 @@ TEST_F(isolated_children, take_large_messages_and_refuse_what_they_cannot_take) 
   EXPECT_EQ(call(1.5).error.value(), caf::sec::unexpected_message);
   EXPECT_EQ(call(start_child{}).error.value(), caf::sec::unknown_type);
   EXPECT_EQ(call(work{}).value, "hello 2");
+}
+
+TEST_F(isolated_children, restart_after_an_exception_that_is_too_large_to_report) {
+  auto tree = start();
+  EXPECT_THAT(error_text(call(work{"huge exception"}).error.value()), HasSubstr("at most 64 MiB"));
+  EXPECT_EQ(call(work{}).value, "hello 1");
 }
 
 TEST_F(isolated_children, inherit_no_files) {
