@@ -41,9 +41,14 @@ TEST_P(decoders, take_good_and_bad_bytes_alike) {
   const auto& tested = GetParam();
   const auto examples = tested.examples();
   random_stream dice{42};
-  for (const auto& one : examples) tested.run(one);
+  // The sanitizers notice a read past the end only if no terminator or spare capacity follows.
+  const auto run = [&](const std::string& bytes) {
+    const std::vector<char> exact{bytes.begin(), bytes.end()};
+    tested.run({exact.data(), exact.size()});
+  };
+  for (const auto& one : examples) run(one);
   for (int round = 0; round < tested.quick_rounds; ++round)
-    tested.run(changed(examples[dice.below(examples.size())], examples, dice));
+    run(changed(examples[dice.below(examples.size())], examples, dice));
   tested.run({});
 }
 

@@ -136,7 +136,7 @@ void run_urls(std::string_view bytes) try {
 }
 
 std::vector<std::string> urls() {
-  return {"https://shop.example:8443/a%20b/../c?d=e+f#g", "HTTP://[::1]?a", "http://192.0.2.1"};
+  return {"https://shop.example:8443/a%20b/../c?d=e+f#g", "HTTP://[::1]?a", "http://192.0.2.1", "HTTP"};
 }
 
 void run_gzip(std::string_view bytes) try {

@@ -13,13 +13,12 @@
 namespace bulwark::fronts {
 namespace {
 
-using boost::beast::iequals;
 using header_field = boost::beast::http::field;
 using request_header = boost::beast::http::request_header<>;
 
 void rewrite_absolute_target(request_header& header) {
   for (const boost::beast::string_view scheme : {"http://", "https://"}) {
-    if (!iequals(header.target().substr(0, scheme.size()), scheme)) continue;
+    if (!equal_ignoring_case(header.target().substr(0, scheme.size()), scheme)) continue;
     const std::string rest{header.target().substr(scheme.size())};
     const auto end = std::min(rest.find_first_of("/?"), rest.size());
     header.set(header_field::host, rest.substr(0, end));
@@ -65,7 +64,7 @@ const std::string& current_date() {
 }  // namespace
 
 bool wants_websocket(const request_header& header) {
-  return iequals(header[header_field::upgrade], "websocket");
+  return equal_ignoring_case(header[header_field::upgrade], "websocket");
 }
 
 bool wants_event_source(const request_header& header) {
@@ -78,7 +77,7 @@ std::optional<http_answer> check_header(request_header& header, const server& li
   const auto authorization = header[header_field::authorization];
   constexpr boost::beast::string_view scheme = "Bearer ";
   if (listener.has_token() && !is_preflight &&
-      !(iequals(authorization.substr(0, scheme.size()), scheme) &&
+      !(equal_ignoring_case(authorization.substr(0, scheme.size()), scheme) &&
         listener.is_token(authorization.substr(scheme.size()))))
     return http_routes::refusal(401, "expected the header \"Authorization: Bearer TOKEN\"");
   const bool is_http_1_1 = header.version() >= 11;
@@ -92,7 +91,8 @@ std::optional<http_answer> check_header(request_header& header, const server& li
   // Beast ignores other codings, and would take the body for the next request.
   const auto codings = header.count(header_field::transfer_encoding);
   if (codings > 1 ||
-      (codings == 1 && !(is_http_1_1 && iequals(header[header_field::transfer_encoding], "chunked"))))
+      (codings == 1 &&
+       !(is_http_1_1 && equal_ignoring_case(header[header_field::transfer_encoding], "chunked"))))
     return http_routes::refusal(400, "this transfer coding is not supported; expected chunked",
                                 "Transfer-Encoding");
   rewrite_absolute_target(header);

@@ -2,7 +2,6 @@
 #include "bulwark/parts/http_headers.hpp"
 
 #include <algorithm>
-#include <boost/beast/core/string.hpp>
 
 #include "url_text.hpp"
 
@@ -10,20 +9,20 @@ namespace bulwark {
 
 std::string_view http_headers::value_of(std::string_view name) const {
   for (const auto& [field, value] : *this)
-    if (boost::beast::iequals(field, name)) return value;
+    if (fronts::equal_ignoring_case(field, name)) return value;
   return {};
 }
 
 std::string http_headers::bearer_token() const {
   constexpr std::string_view scheme = "Bearer ";
   const auto value = value_of("Authorization");
-  if (!boost::beast::iequals(value.substr(0, scheme.size()), scheme)) return {};
+  if (!fronts::equal_ignoring_case(value.substr(0, scheme.size()), scheme)) return {};
   return std::string{fronts::trim_blanks(value.substr(scheme.size()))};
 }
 
 std::string http_headers::cookie(std::string_view name) const {
   for (const auto& [field, value] : *this) {
-    if (!boost::beast::iequals(field, "Cookie")) continue;
+    if (!fronts::equal_ignoring_case(field, "Cookie")) continue;
     for (std::string_view cookies = value; !cookies.empty();) {
       auto pair = fronts::trim_blanks(fronts::take_until(cookies, ';'));
       if (fronts::take_until(pair, '=') == name) return std::string{pair};
@@ -43,7 +42,7 @@ std::string http_headers::validate() const {
     if (std::ranges::any_of(value, is_control))
       return "the header " + name + " contains a line break or another control character";
     for (const auto* reserved : {"Connection", "Content-Length", "Transfer-Encoding", "Upgrade"})
-      if (boost::beast::iequals(name, reserved))
+      if (fronts::equal_ignoring_case(name, reserved))
         return "the header " + name + " is set automatically; leave it out";
   }
   return {};

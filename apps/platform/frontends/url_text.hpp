@@ -14,6 +14,8 @@ std::string_view take_until(std::string_view& text, char separator);
 [[nodiscard]] std::string_view trim_blanks(std::string_view text);
 
 [[nodiscard]] std::string ascii_lowercase(std::string_view text);
+/// Use this instead of Beast's iequals(), which reads past the end of both texts in Boost 1.81.
+[[nodiscard]] bool equal_ignoring_case(std::string_view first, std::string_view second);
 
 /// Returns whether RFC 3986 allows the character anywhere in a URL.
 [[nodiscard]] bool is_unreserved(unsigned char byte);

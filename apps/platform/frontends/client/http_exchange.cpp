@@ -57,8 +57,8 @@ void decompress(incoming_response& response, std::size_t bytes_max) {
   if (coding != "gzip" && coding != "x-gzip") throw std::runtime_error{"it is compressed more than once"};
   response.body = gunzip(response.body, bytes_max);
   std::erase_if(response.headers, [](const auto& header) {
-    return boost::beast::iequals(header.first, "Content-Encoding") ||
-           boost::beast::iequals(header.first, "Content-Length");
+    return equal_ignoring_case(header.first, "Content-Encoding") ||
+           equal_ignoring_case(header.first, "Content-Length");
   });
 }
 

@@ -2,7 +2,6 @@
 #include "parsed_url.hpp"
 
 #include <algorithm>
-#include <boost/beast/core/string.hpp>
 #include <charconv>
 #include <cstdint>
 #include <stdexcept>
@@ -36,8 +35,8 @@ parsed_url::parsed_url(std::string_view url) {
           "has a character that must be percent-encoded");
   url = url.substr(0, url.find('#'));
   const auto scheme = take_until(url, ':');
-  uses_tls = boost::beast::iequals(scheme, "https");
-  require((uses_tls || boost::beast::iequals(scheme, "http")) && url.starts_with("//"),
+  uses_tls = equal_ignoring_case(scheme, "https");
+  require((uses_tls || equal_ignoring_case(scheme, "http")) && url.starts_with("//"),
           "must begin with http:// or https://");
   url.remove_prefix(2);
   auto address = url.substr(0, url.find_first_of("/?"));

@@ -2,7 +2,6 @@
 #include "field_binding.hpp"
 
 #include <boost/algorithm/string/join.hpp>
-#include <boost/beast/core/string.hpp>
 
 #include "frontends/url_text.hpp"
 
@@ -64,7 +63,7 @@ std::vector<std::string> texts_of(const http_parameter& source, const http_call&
   std::vector<std::string> texts;
   if (source.location == "header") {
     for (const auto& [name, value] : call.headers)
-      if (!value.empty() && boost::beast::iequals(name, source.name)) texts.push_back(value);
+      if (!value.empty() && fronts::equal_ignoring_case(name, source.name)) texts.push_back(value);
     if (texts.size() > 1 && !find_member(source.schema, "items")) return {boost::join(texts, ", ")};
   } else if (call.query.contains(source.name)) {
     for (const auto& [name, value] : fronts::parse_query(call.target))
