@@ -110,7 +110,9 @@ void describe_errors(caf::actor_system_config& config, error_category category, 
 }
 
 std::string error_sentence(const caf::error& reason) {
-  if (auto learnt = learnt_error_text(reason); !learnt.empty()) return learnt;
+  // Only the renderers of CAF 0.17 see the context.
+  if (CAF_MAJOR_VERSION == 0 || !reason || reason.context().empty())
+    if (auto learnt = learnt_error_text(reason); !learnt.empty()) return learnt;
   auto text = error_text(reason);
   if (!reason || !reason.context().empty()) return text;
   const auto meaning = meaning_of_code(reason.category(), reason.code());
