@@ -13,9 +13,6 @@ constexpr const char* storage_endpoint = "bulwark.storage";
 /// A node that is down or cut off does not keep the others from growing.
 constexpr duration short_disk_lifetime = std::chrono::seconds{3};
 
-[[maybe_unused]] const bool knows_storage_messages =
-    bulwark::detail::declare_block<storage_wire::bulwark_messages>("bulwark's storage");
-
 void note_short_disk(const partition_directory& directory, const std::vector<std::string>& groups) {
   const auto until = steady_now() + short_disk_lifetime;
   const auto jobs = directory.count() > 0 ? directory.shards().jobs() : root_index;

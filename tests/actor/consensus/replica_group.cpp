@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "bulwark/actors/messages.hpp"
+
 namespace bulwark::test {
 
 using namespace consensus;
@@ -14,7 +16,10 @@ replica_group::replica_group(std::uint32_t nodes, std::size_t snapshot_entries, 
       snapshot_entries_{snapshot_entries},
       spare_pause_{spare_pause},
       machine_{std::move(machine)},
-      system_{add_consensus_messages} {
+      system_{[](caf::actor_system_config& config) {
+        add_actors_messages(config);  // This also adds the messages with which replicas copy their rows.
+        add_consensus_messages(config);
+      }} {
   for (std::uint32_t node = 1; node <= nodes; ++node) {
     media_[node] = std::make_shared<memory_log_medium>();
     relays_[node] = system_.get().spawn<relay>(node, wires_);

@@ -30,3 +30,8 @@ struct short_disk {
 }  // namespace bulwark::consensus::storage_wire
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::storage_wire, 72, copy_page, read_copy, short_disk)
+
+namespace bulwark::consensus::storage_wire {
+/// Every program that links a sender of these messages registers them, which CAF 1 needs even within a node.
+inline const bool is_declared = bulwark::detail::declare_block<bulwark_messages>("bulwark's storage");
+}  // namespace bulwark::consensus::storage_wire
