@@ -174,8 +174,10 @@ TEST(archive_outages, the_logs_wait_for_the_archive_or_else_a_new_base_follows) 
     EXPECT_EQ(original.progress().error, "it is down");
     EXPECT_GT(original.load->increments(), increments + 300);
     original.memory->before_call = [](const std::string&) {};
-    original.run_for(14s);
+    // The next point and the next base may each wait for a backoff of 10 s.
+    for (int second = 0; second < 30 && !original.progress().error.empty(); ++second) original.run_for(1s);
     EXPECT_EQ(original.progress().error, "");
+    original.run_for(2s);
     EXPECT_EQ(original.bases() == bases, holds_logs);
     original.finish();
     original.expect_points_are_moments(3);
