@@ -7,9 +7,11 @@ bulwark_test(fuzz_test LABELS fast DEPENDS bulwark_fuzz_targets SOURCES fuzz_tes
 
 if(NOT BULWARK_CORES_ONLY)
   target_sources(bulwark_fuzz_targets PRIVATE frontend_targets.cpp store_targets.cpp text_targets.cpp)
-  target_compile_definitions(bulwark_fuzz_targets PRIVATE BULWARK_FUZZ_FRONTENDS "BULWARK_RDB_FOLDER=\"${PROJECT_SOURCE_DIR}/tests/cluster/store\"")
+  target_compile_definitions(bulwark_fuzz_targets PRIVATE BULWARK_FUZZ_FRONTENDS
+    "BULWARK_RDB_FOLDER=\"${PROJECT_SOURCE_DIR}/tests/cluster/store\"")
   target_compile_options(bulwark_fuzz_targets PRIVATE ${BULWARK_TEST_OPTIMIZATION})
   target_link_libraries(bulwark_fuzz_targets PUBLIC bulwark::kv bulwark::parts PRIVATE bulwark_platform_internals)
+  target_include_directories(bulwark_fuzz_targets PRIVATE "${PROJECT_SOURCE_DIR}/apps/kv/core")
   target_include_directories(bulwark_fuzz_targets SYSTEM PRIVATE "${BULWARK_SODIUM_HEADERS}")
   target_sources(fuzz_test PRIVATE frontend_exceptions_test.cpp)
   target_include_directories(fuzz_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/platform")

@@ -7,6 +7,8 @@
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/core/request_parser.hpp"
 #include "bulwark/kv/lua_engine.hpp"
+#include "src/rdb/foreign_data.hpp"
+#include "src/rdb/value_reader.hpp"
 #include "targets.hpp"
 
 namespace bulwark::fuzz {
@@ -56,31 +58,96 @@ void run_types(std::string_view bytes) {
   restore_from(copy, original);
 }
 
-std::vector<std::string> commands_on_types() {
-  return {
-      "hset h a 1 b 2\nhincrby h a 9223372036854775806\nhincrbyfloat h b 1e3\nhrandfield h -5 withvalues\n"
-      "hscan h 0 match a* count 1\nhsetnx h c 3\nhdel h a\npexpire h 25\ncopy h g\nhgetall g\ndump h",
-      "rpush l a b c 3 1\nlinsert l before b x\nlset l -1 y\nlpos l b rank -1 count 2 maxlen 9\nlrem l -1 a\n"
-      "lmove l m left right\nltrim l 1 -2\nlmpop 2 l m right count 2\nblpop l 0\nlrange l -9 9\n"
-      "sort m alpha by w* get # get h*->a limit 0 5 store n",
-      "sadd s 1 2 3 a\nsadd t 2 70000 b\nspop s 2\nsrandmember t -4\nsinterstore u s t\nsdiffstore u t s\n"
-      "sintercard 2 s t limit 1\nsmove t s b\nsunion s t\nsscan s 0 count 2\nmove s 3\nswapdb 0 3\nspop s",
-      "zadd z 1 a 2.5 b -inf c\nzadd z gt ch incr 3 a\nzunionstore y 2 z z weights 0 2 aggregate max\n"
-      "zrange z (1 +inf byscore limit 0 2 withscores\nzrangestore x z [b - bylex rev\nzrandmember z -3\n"
-      "zremrangebyrank y 0 -2\nzmpop 1 z max count 2\nzrank z a\nzdiff 2 z y\nzscan z 0\nzlexcount z - +",
-      "xadd x 1-1 a 1\nxadd x maxlen ~ 5 * a 2\nxgroup create x g 0 entriesread 0\n"
-      "xreadgroup group g c count 1 streams x >\nxclaim x g d 0 1-1 idle 5 retrycount 2 force\nxdel x 1-1\n"
-      "xautoclaim x g c 0 0 count 2\nxpending x g idle 1 - + 5\nxack x g 1-1\nxinfo stream x full\n"
-      "xsetid x 9999-0 entriesadded 9 maxdeletedid 1-1\nxtrim x minid 2\nxgroup delconsumer x g c\n"
-      "xrevrange x + (0-1 count 2",
-      "set b abc px 35\nsetbit b 70 1\nbitcount b 1 -1 bit\nbitpos b 0 2\ngetrange b -3 20\nappend b x\n"
-      "incrbyfloat f 1e3\nlcs b f idx\nrename f g\nscan 0 type string\nrandomkey\nobject encoding b",
-      R"lua(eval "return {string.find(ARGV[1], ARGV[2])}" 0 "a(b)c" "^(%a+)%b()[^%d]-%f[%z]"
+constexpr const char* hash_commands = R"(hset h a 1 b 2
+hincrby h a 9223372036854775806
+hincrbyfloat h b 1e3
+hrandfield h -5 withvalues
+hscan h 0 match a* count 1
+hsetnx h c 3
+hdel h a
+pexpire h 25
+copy h g
+hgetall g
+dump h)";
+
+constexpr const char* list_commands = R"(rpush l a b c 3 1
+linsert l before b x
+lset l -1 y
+lpos l b rank -1 count 2 maxlen 9
+lrem l -1 a
+lmove l m left right
+ltrim l 1 -2
+lmpop 2 l m right count 2
+blpop l 0
+lrange l -9 9
+sort m alpha by w* get # get h*->a limit 0 5 store n)";
+
+constexpr const char* set_commands = R"(sadd s 1 2 3 a
+sadd t 2 70000 b
+spop s 2
+srandmember t -4
+sinterstore u s t
+sdiffstore u t s
+sintercard 2 s t limit 1
+smove t s b
+sunion s t
+sscan s 0 count 2
+move s 3
+swapdb 0 3
+spop s)";
+
+constexpr const char* sorted_set_commands = R"(zadd z 1 a 2.5 b -inf c
+zadd z gt ch incr 3 a
+zunionstore y 2 z z weights 0 2 aggregate max
+zrange z (1 +inf byscore limit 0 2 withscores
+zrangestore x z [b - bylex rev
+zrandmember z -3
+zremrangebyrank y 0 -2
+zmpop 1 z max count 2
+zrank z a
+zdiff 2 z y
+zscan z 0
+zlexcount z - +)";
+
+constexpr const char* stream_commands = R"(xadd x 1-1 a 1
+xadd x maxlen ~ 5 * a 2
+xgroup create x g 0 entriesread 0
+xreadgroup group g c count 1 streams x >
+xclaim x g d 0 1-1 idle 5 retrycount 2 force
+xdel x 1-1
+xautoclaim x g c 0 0 count 2
+xpending x g idle 1 - + 5
+xack x g 1-1
+xinfo stream x full
+xsetid x 9999-0 entriesadded 9 maxdeletedid 1-1
+xtrim x minid 2
+xgroup delconsumer x g c
+xrevrange x + (0-1 count 2)";
+
+constexpr const char* string_commands = R"(set b abc px 35
+setbit b 70 1
+bitcount b 1 -1 bit
+bitpos b 0 2
+getrange b -3 20
+append b x
+incrbyfloat f 1e3
+lcs b f idx
+rename f g
+scan 0 type string
+randomkey
+object encoding b)";
+
+constexpr const char* script_commands =
+    R"lua(eval "return {string.find(ARGV[1], ARGV[2])}" 0 "a(b)c" "^(%a+)%b()[^%d]-%f[%z]"
 eval "return {string.gsub(ARGV[1], ARGV[2], ARGV[3])}" 0 "one two" "(%w)(%w*)" "%2%1"
 eval "return {struct.unpack(ARGV[1], struct.pack(ARGV[1], 1, 'ab', 2.5))}" 0 ">!4I2c2xd"
 eval "return cmsgpack.pack(cmsgpack.unpack(ARGV[1]))" 0 "\x92\x81\xa1a\xcd\x01\x02\xc3"
 eval "return cjson.encode(cjson.decode(ARGV[1]))" 0 "[1,{\"a\":null}]"
-eval "redis.call('sadd', KEYS[1], math.random(9)) return redis.pcall('spop', KEYS[1], 2)" 1 s)lua"};
+eval "redis.call('sadd', KEYS[1], math.random(9)) return redis.pcall('spop', KEYS[1], 2)" 1 s)lua";
+
+std::vector<std::string> commands_on_types() {
+  return {hash_commands,   list_commands,   set_commands,   sorted_set_commands,
+          stream_commands, string_commands, script_commands};
 }
 
 void run_rdb(std::string_view bytes) {
@@ -88,7 +155,7 @@ void run_rdb(std::string_view bytes) {
   around.now = [] { return kv::clock_reading{}; };
   kv::machine imported{{}, around}, copy{{}, with_scripts()};
   const auto next_piece = [&bytes] {
-    const std::string piece{bytes.substr(0, 1000)};
+    std::string piece{bytes.substr(0, 1000)};
     bytes.remove_prefix(piece.size());
     return piece;
   };
@@ -100,16 +167,37 @@ void run_rdb(std::string_view bytes) {
   restore_from(copy, imported);
 }
 
-/// Files of real servers have all encodings. A checksum of 0 is not checked, so a changed file can pass.
+void skip_record(kv::rdb::input& in, kv::rdb::dialect source) {
+  using kv::rdb::opcode;
+  const auto type = in.byte();
+  switch (opcode{type}) {
+    case opcode::database: return kv::rdb::skip_lengths(in, 1);
+    case opcode::table_sizes: return kv::rdb::skip_lengths(in, 2);
+    case opcode::expiry_ms: in.integer(8); return skip_record(in, source);
+    case opcode::attribute: in.string(); [[fallthrough]];
+    case opcode::library: in.string(); return;
+    default: in.string();
+  }
+  std::string refusal;
+  static_cast<void>(
+      kv::rdb::read_value(in, type, {.element_bytes_max = 1u << 20, .source = source, .refusal = &refusal}));
+}
+
+/// Files of real servers have all encodings. Each of their records becomes a file, because a search is much
+/// faster in small ones. Their checksum is 0, which is not checked.
 std::vector<std::string> rdb_files() {
-  constexpr std::size_t checksum_bytes = 8;
+  const auto ending = '\xff' + std::string(8, '\0');
   std::vector<std::string> files;
   for (const std::string name : {"redis-6.2", "redis-7.4", "redis-8.8-newer", "valkey-9.1-newer"}) {
     std::ostringstream content;
     content << std::ifstream{BULWARK_RDB_FOLDER "/" + name + ".rdb", std::ios::binary}.rdbuf();
-    auto file = std::move(content).str();
-    expect(file.size() > checksum_bytes, "the example files exist");
-    files.push_back(file.replace(file.size() - checksum_bytes, checksum_bytes, checksum_bytes, '\0'));
+    const auto file = std::move(content).str();
+    kv::rdb::input in{file};
+    const auto header = in.bytes(9);
+    for (auto first = in.position(); first + ending.size() < file.size(); first = in.position()) {
+      skip_record(in, header.starts_with("VALKEY") ? kv::rdb::dialect::valkey : kv::rdb::dialect::redis);
+      files.push_back(std::string{header}.append(file, first, in.position() - first).append(ending));
+    }
   }
   return files;
 }
@@ -117,7 +205,7 @@ std::vector<std::string> rdb_files() {
 }  // namespace
 
 std::vector<target> store_targets() {
-  return {{"types", run_types, commands_on_types, 300}, {"rdb", run_rdb, rdb_files, 100}};
+  return {{"types", run_types, commands_on_types, 300}, {"rdb", run_rdb, rdb_files, 1000}};
 }
 
 }  // namespace bulwark::fuzz
