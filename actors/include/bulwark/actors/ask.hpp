@@ -164,8 +164,9 @@ auto ask(caf::expected<caf::actor> receiver, duration timeout, Arguments... argu
 // NOLINTBEGIN(performance-unnecessary-value-param): the parameters are those of the other overload
 template <class Answer = void, class... Arguments>
 requires(!detail::declared<detail::answer_awaited<Answer, Arguments...>, Arguments...>)
-    [[gnu::unavailable("the message or its answer is not declared: name it in BULWARK_MESSAGES")]] auto ask(
-        caf::expected<caf::actor>, duration, Arguments...) {
+    __attribute__((unavailable("the message or its answer is not declared: name it in "
+                               "BULWARK_MESSAGES"))) auto ask(caf::expected<caf::actor>, duration,
+                                                              Arguments...) {
   return later<detail::answer_awaited<Answer, Arguments...>>{caf::error{}};
 }
 // NOLINTEND(performance-unnecessary-value-param)

@@ -96,13 +96,13 @@ template <class... Handlers>
 }
 
 template <class... Handlers>
-requires(!detail::all_declared<Handlers...>) [[gnu::unavailable(
-    "a handler's parameter or result type is not declared: name it in BULWARK_MESSAGES")]] caf::behavior
+requires(!detail::all_declared<Handlers...>) __attribute__((unavailable(
+    "a handler's parameter or result type is not declared: name it in BULWARK_MESSAGES"))) caf::behavior
     handlers(service_actor* self, Handlers... functions);
 
 template <class... Handlers>
-requires(detail::all_declared<Handlers...> && !detail::all_answer_as_named<Handlers...>) [[gnu::unavailable(
-    "a handler's result type differs from the `answer` type of its message")]] caf::behavior
-    handlers(service_actor* self, Handlers... functions);
+requires(detail::all_declared<Handlers...> && !detail::all_answer_as_named<Handlers...>)
+    __attribute__((unavailable("a handler's result type differs from the `answer` type of its message")))
+    caf::behavior handlers(service_actor* self, Handlers... functions);
 
 }  // namespace bulwark

@@ -43,9 +43,9 @@ template <replicable T>
 }
 
 template <replicable T>
-requires(!has_form<T>)
-    [[gnu::unavailable("this state cannot be read and written: declare it with BULWARK_FIELDS, in its own "
-                       "namespace")]] replicated_state replicate(std::string name);
+requires(!has_form<T>) __attribute__((
+    unavailable("this state cannot be read and written: declare it with BULWARK_FIELDS, in its own "
+                "namespace"))) replicated_state replicate(std::string name);
 
 /// A service whose state lives on several nodes, is the same on all of them, and outlives any minority.
 ///

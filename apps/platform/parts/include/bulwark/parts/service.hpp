@@ -46,8 +46,8 @@ template <consensus::replicable T>
 }
 
 template <consensus::replicable T>
-requires(!has_form<T>)
-    [[gnu::unavailable("this state cannot be read and written: declare it with BULWARK_FIELDS, in its own "
-                       "namespace")]] application_part shared_state(std::string name);
+requires(!has_form<T>) __attribute__((
+    unavailable("this state cannot be read and written: declare it with BULWARK_FIELDS, in its own "
+                "namespace"))) application_part shared_state(std::string name);
 
 }  // namespace bulwark
