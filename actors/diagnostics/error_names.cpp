@@ -110,8 +110,7 @@ void describe_errors(caf::actor_system_config& config, error_category category, 
 }
 
 std::string error_sentence(const caf::error& reason) {
-  // Only the renderers of CAF 0.17 see the context.
-  if (CAF_MAJOR_VERSION == 0 || !reason || reason.context().empty())
+  if (!learnt_text_lacks_context(reason))
     if (auto learnt = learnt_error_text(reason); !learnt.empty()) return learnt;
   auto text = error_text(reason);
   if (!reason || !reason.context().empty()) return text;

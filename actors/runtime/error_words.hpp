@@ -17,6 +17,9 @@ namespace bulwark {
 /// Makes CAF print the category with error_sentence(), if this version of CAF supports error renderers.
 void render_by_sentence(caf::actor_system_config& config, error_category category);
 
+/// Returns whether learnt_error_text() leaves out the context of this error.
+[[nodiscard]] bool learnt_text_lacks_context(const caf::error& reason);
+
 /// Returns an error with the same category and code.
 [[nodiscard]] caf::error with_context(const caf::error& error, caf::message context);
 

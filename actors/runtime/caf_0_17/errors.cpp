@@ -50,6 +50,8 @@ void learn_errors_of(const caf::actor_system_config& config) {
   }
 }
 
+bool learnt_text_lacks_context(const caf::error&) { return false; }
+
 std::string learnt_error_text(const caf::error& reason) {
   if (!reason) return {};
   caf::actor_system_config::error_renderer renderer;

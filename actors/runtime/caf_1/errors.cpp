@@ -38,7 +38,6 @@ std::string category_text(error_category category) {
   return std::string{found == registry.names.end() ? caf::query_type_name(category) : found->second};
 }
 
-// A CAF 1 configuration has no error renderers. Errors are printed by the `to_string` of their enum.
 /// CAF 1 constructs errors only from enums. A copy owns its context, which is not itself constant.
 caf::error with_context(const caf::error& error, caf::message context) {
   auto copy = error;
@@ -46,8 +45,11 @@ caf::error with_context(const caf::error& error, caf::message context) {
   return copy;
 }
 
+// A CAF 1 configuration has no error renderers. Errors are printed by the `to_string` of their enum.
 void render_by_sentence(caf::actor_system_config&, error_category) {}
 void learn_errors_of(const caf::actor_system_config&) {}
+
+bool learnt_text_lacks_context(const caf::error& reason) { return reason && !reason.context().empty(); }
 
 std::string learnt_error_text(const caf::error& reason) {
   if (!reason || reason.category() < caf::first_custom_type_id) return {};
