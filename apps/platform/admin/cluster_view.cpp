@@ -303,9 +303,10 @@ nlohmann::ordered_json node_json(const node_view& n) {
 std::string ps_json(const cluster_view& view) {
   auto list = nlohmann::ordered_json::array();
   const auto partitions = partitions_in(view);
+  const auto fields = ps_fields();
   for (const auto& node : view.nodes) {
     list.push_back(node_json(node));
-    for (const auto& listed : ps_fields())
+    for (const auto& listed : fields)
       if (listed.column.is_optional && list.back().at(listed.ps_key()).is_null())
         list.back().erase(listed.ps_key());
     const auto [stored, led] = replicas_and_leaders(partitions, node.id);

@@ -131,8 +131,7 @@ class cluster_client {
     Answer answer{};
     if constexpr (!std::is_same_v<Answer, done>) {
       request.read_answer = [&answer](const json_value& value) { answer = from_json<Answer>(value); };
-      static const auto schema = detail::response_style.apply([] { return json_schema<Answer>(); });
-      request.answer_schema = &schema;
+      request.answer_schema = &detail::response_schema<Answer>();
     }
     run_untyped(request, options);
     return answer;

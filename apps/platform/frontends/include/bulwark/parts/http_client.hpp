@@ -41,6 +41,11 @@ struct incoming_response {
 namespace detail {
 inline constexpr json_style response_style{
     .ignores_unknown_fields = true, .quotes_64_bit_integers = true, .reads_irregular_values = true};
+template <class Answer>
+[[nodiscard]] const json_value& response_schema() {
+  static const auto schema = response_style.apply([] { return json_schema<Answer>(); });
+  return schema;
+}
 /// Throws json_mismatch.
 [[nodiscard]] json_value read_known_fields(const std::string& body, const json_value& schema);
 }  // namespace detail
@@ -74,7 +79,7 @@ class http_client {
       const auto call = send(request);
       const auto result = call.then([](const incoming_response& response) -> caf::expected<Answer> {
         try {
-          static const auto schema = json_schema<Answer>();
+          const auto& schema = detail::response_schema<Answer>();
           return detail::response_style.apply(
               [&] { return from_json<Answer>(detail::read_known_fields(response.body, schema)); });
         } catch (const json_mismatch& problem) {
