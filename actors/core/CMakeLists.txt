@@ -2,6 +2,7 @@
 bulwark_library(actors_core
   HEADERS
     include/bulwark/actors/core/admission_control.hpp
+    include/bulwark/actors/core/ascii_case.hpp
     include/bulwark/actors/core/backoff.hpp
     include/bulwark/actors/core/call_limiter.hpp
     include/bulwark/actors/core/choosers.hpp

@@ -6,14 +6,6 @@
 
 namespace bulwark::fronts {
 
-namespace {
-
-constexpr auto lowercase_letter = [](char letter) {
-  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-};
-
-}  // namespace
-
 std::string_view take_until(std::string_view& text, char separator) {
   const auto head = text.substr(0, text.find(separator));
   text.remove_prefix(std::min(text.size(), head.size() + 1));
@@ -27,12 +19,8 @@ std::string_view trim_blanks(std::string_view text) {
 
 std::string ascii_lowercase(std::string_view text) {
   std::string lowered{text};
-  for (auto& letter : lowered) letter = lowercase_letter(letter);
+  for (auto& letter : lowered) letter = detail::lowercase_letter(letter);
   return lowered;
-}
-
-bool equal_ignoring_case(std::string_view first, std::string_view second) {
-  return std::ranges::equal(first, second, {}, lowercase_letter, lowercase_letter);
 }
 
 bool is_unreserved(unsigned char byte) {

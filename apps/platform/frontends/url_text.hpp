@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "bulwark/actors/core/ascii_case.hpp"
+
 namespace bulwark::fronts {
 
 /// Removes and returns the text before the first separator, which is removed as well.
@@ -14,8 +16,7 @@ std::string_view take_until(std::string_view& text, char separator);
 [[nodiscard]] std::string_view trim_blanks(std::string_view text);
 
 [[nodiscard]] std::string ascii_lowercase(std::string_view text);
-/// Use this instead of Beast's iequals(), which reads past the end of both texts in Boost 1.81.
-[[nodiscard]] bool equal_ignoring_case(std::string_view first, std::string_view second);
+using detail::equal_ignoring_case;
 
 /// Returns whether RFC 3986 allows the character anywhere in a URL.
 [[nodiscard]] bool is_unreserved(unsigned char byte);

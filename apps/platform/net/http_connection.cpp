@@ -5,6 +5,8 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/http/read.hpp>
 
+#include "bulwark/actors/core/ascii_case.hpp"
+
 namespace bulwark::net {
 
 using boost::system::error_code;
@@ -119,7 +121,7 @@ void http_connection::accept_header() {
     return on_bad_request(http::error::body_limit);
   parser_->body_limit(body_bytes_max());
   owes_continue_ = settings_.sends_continue && request.version() > 10 && !parser_->is_done() &&
-                   boost::beast::iequals(request[http::field::expect], "100-continue");
+                   detail::equal_ignoring_case(request[http::field::expect], "100-continue");
   is_streaming_ = streams_body();
   if (!is_streaming_) return begin_body();
   begin_work();

@@ -26,8 +26,6 @@ constexpr auto category_names = std::to_array<std::string_view>(
      "transaction", "scripting", "pubsub", "read",        "write", "slow",      "set",
      "sortedset",   "list",      "hash",   "hyperloglog", "geo",   "stream",    "blocking"});
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 struct command_table {
   command_table() {
     for (const auto rows : all_rows())
@@ -65,8 +63,8 @@ const command_table& table() {
 const command_spec* row_named(std::string_view name, std::string_view sub) {
   std::array<char, name_bytes_max> buffer;
   if (name.size() + 1 + sub.size() > buffer.size()) return nullptr;
-  auto* end = std::ranges::transform(name, buffer.data(), lower).out;
-  if (!sub.empty()) *end = '|', end = std::ranges::transform(sub, end + 1, lower).out;
+  auto* end = std::ranges::transform(name, buffer.data(), detail::lowercase_letter).out;
+  if (!sub.empty()) *end = '|', end = std::ranges::transform(sub, end + 1, detail::lowercase_letter).out;
   const std::string_view wanted{buffer.data(), end};
   const auto* found = table().by_name.find(std::hash<std::string_view>{}(wanted),
                                            [&](const command_spec* row) { return row->name == wanted; });
@@ -145,11 +143,6 @@ arguments_view declared_keys(arguments_view arguments) {
   const auto count = to_integer(arguments[1]).value_or(0);
   if (count < 0 || count > std::ssize(arguments) - 2) return {};
   return arguments.subspan(2, static_cast<std::size_t>(count));
-}
-
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return lower(x) == lower(y); });
 }
 
 }  // namespace bulwark::kv

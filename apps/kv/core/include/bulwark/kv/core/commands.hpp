@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "bulwark/actors/core/ascii_case.hpp"
+
 namespace bulwark::kv {
 
 /// The words of a command, or those behind its name.
@@ -214,7 +216,6 @@ void for_each_key(const command_spec& spec, std::span<const std::string_view> wo
 /// Returns the keys that a script declares. `arguments` are those behind the name. @pre counts_its_keys()
 arguments_view declared_keys(arguments_view arguments);
 
-/// Whether two texts are equal but for the case of ASCII letters.
-bool equal_ignoring_case(std::string_view a, std::string_view b);
+using detail::equal_ignoring_case;
 
 }  // namespace bulwark::kv
