@@ -71,8 +71,9 @@ bool admission_control::fits(std::size_t length, duration wait, instant now) {
   if (length < (is_overloaded(now) ? overloaded_length_min : burst_length_min)) return true;
   advance_periods(now);
   const auto served_within = [time = wait + 2 * service_time_](std::uint64_t served, duration measured) {
+    constexpr auto shortest_measurement = quick_wait_max / microseconds{1};
     return served * static_cast<std::uint64_t>(time / microseconds{1}) /
-           static_cast<std::uint64_t>(measured / microseconds{1});
+           static_cast<std::uint64_t>(std::max(measured / microseconds{1}, shortest_measurement));
   };
   if (is_overloaded(now))
     return length <= served_within(std::max({served_[0], served_[1], served_[2]}), period);
@@ -81,11 +82,9 @@ bool admission_control::fits(std::size_t length, duration wait, instant now) {
   // only the batch before that is known, and it was not slow.
   const auto age = now - *slow_since_;
   const auto shown = age < period && last_served_at_ <= *slow_since_ ? duration::zero() : age;
-  if (age < period && *slow_since_ < period_began_ &&
-      length <= served_within(served_[0] + served_[1], std::max(shown, quick_wait_max)))
+  if (age < period && *slow_since_ < period_began_ && length <= served_within(served_[0] + served_[1], shown))
     return true;
-  const auto measured = std::max(std::min(shown, now - period_began_), quick_wait_max);
-  return length <= served_within(served_.front(), measured);
+  return length <= served_within(served_.front(), std::min(shown, now - period_began_));
 }
 
 bool admission_control::admits(std::size_t length, duration queue_time, instant now) {

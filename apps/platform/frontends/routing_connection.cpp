@@ -158,7 +158,7 @@ class routing_connection final : public net::http_connection {
     read_piece();
   }
 
-  void on_piece(std::string piece, bool is_last) override {
+  void on_piece(std::string&& piece, bool is_last) override {
     auto bytes = std::make_shared<std::string>(std::move(piece));
     if (is_last)
       return transfer<http_answer>([sink = upload_, bytes] { return sink->finish(std::move(*bytes)); },

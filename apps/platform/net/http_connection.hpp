@@ -61,7 +61,7 @@ class http_connection : public connection {
   /// Returns whether the body of that request is read piece by piece. If so, on_request() gets the request
   /// without its body, which the subclass then asks for with read_piece().
   [[nodiscard]] virtual bool streams_body() const { return false; }
-  virtual void on_piece(std::string /*piece*/, bool /*is_last*/) {}
+  virtual void on_piece(std::string&& /*piece*/, bool /*is_last*/) {}
   /// Handles a complete request. No timeout applies until the response is sent.
   virtual void on_request(parsed_request request) = 0;
   /// Handles a request that is malformed, too large, too slow or cut off.

@@ -171,8 +171,7 @@ inline item_page<std::string> history_of(test_cluster& cluster, const std::strin
 }
 
 inline verified_keys verified(test_cluster& cluster) {
-  const auto result =
-      cluster.await_with_retries([](const services& names) { return verify_keys(names, "order"); });
+  auto result = cluster.await_with_retries([](const services& names) { return verify_keys(names, "order"); });
   EXPECT_THAT(result.problems, IsEmpty());
   return result;
 }
