@@ -28,6 +28,7 @@ bulwark_library(kv
     src/front.cpp
     src/io_loop.cpp
     src/monitors.cpp
+    src/round_mail.cpp
     src/service_shared.cpp
     src/service_subscriptions.cpp
     src/session.cpp

@@ -20,6 +20,7 @@
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/lua_engine.hpp"
 #include "digests.hpp"
+#include "round_mail.hpp"
 #include "service_shared.hpp"
 #include "session.hpp"
 #include "tcp_server.hpp"
@@ -59,6 +60,7 @@ std::shared_ptr<tcp_server> open_port(caf::actor_system& system,
                                       const std::shared_ptr<const client_listener>& listener,
                                       std::vector<int> sockets) {
   const auto& options = shared->options;
+  const auto mail = std::make_shared<round_mail>();
   auto server = std::make_shared<tcp_server>(tcp_server_options{
       .host = listener->options.host,
       .port = shared->port,
@@ -66,13 +68,14 @@ std::shared_ptr<tcp_server> open_port(caf::actor_system& system,
                  .output_bytes_pause = options.output_bytes_pause,
                  .output_bytes_max = options.output_bytes_max},
       .budget = shared->budget,
-      .admit = [shared, listener](
-                   const auto& peer,
-                   const auto& local) { return service::shared::admit(shared, *listener, peer, local); },
+      .admit =
+          [shared, listener, mail](const auto& peer, const auto& local) {
+            return service::shared::admit(shared, *listener, mail, peer, local);
+          },
       .around =
-          [&system](const auto& one_round) {
+          [&system, mail](const auto& one_round) {
             const own_turn turn{system};
-            one_round();
+            mail->hold_during(one_round);
           },
       .sockets = std::move(sockets),
   });

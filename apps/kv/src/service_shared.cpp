@@ -14,6 +14,7 @@
 #include "bulwark/actors/router.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "digests.hpp"
+#include "round_mail.hpp"
 #include "tls_clients.hpp"
 
 namespace bulwark::kv {
@@ -23,8 +24,12 @@ namespace {
 /// Delivers what happens on one connection to its session.
 class session_sink final : public client_sink {
  public:
-  session_sink(std::shared_ptr<service::shared> service, client_record client, routed to)
-      : service_{std::move(service)}, client_{std::move(client)}, to_{std::move(to)} {}
+  session_sink(std::shared_ptr<service::shared> service, std::shared_ptr<round_mail> mail,
+               client_record client, routed to)
+      : service_{std::move(service)},
+        mail_{std::move(mail)},
+        client_{std::move(client)},
+        to_{std::move(to)} {}
 
   void opened(std::shared_ptr<channel> connection) override {
     caf::anon_send(to_.worker, client_opened{client_, std::make_shared<client_hold>(std::move(connection))});
@@ -34,7 +39,7 @@ class session_sink final : public client_sink {
     // Only this thread knows the order in which the clients of different sessions have sent their input.
     if (looks_like_subscription(input.data))
       service_->publishers.use([&](subscription_gate& gate) { input.opened = gate.open(); });
-    caf::anon_send(to_.worker, std::move(input));
+    mail_->send(to_.worker, std::move(input));
   }
   void input_ended() override { tell(client_change::input_ended); }
   void drained() override { tell(client_change::drained); }
@@ -47,9 +52,10 @@ class session_sink final : public client_sink {
   }
 
  private:
-  void tell(client_change what) { caf::anon_send(to_.worker, client_changed{client_.id, what}); }
+  void tell(client_change what) { mail_->send(to_.worker, client_changed{client_.id, what}); }
 
   std::shared_ptr<service::shared> service_;
+  std::shared_ptr<round_mail> mail_;
   client_record client_;
   routed to_;  // this connection is load of its worker
 };
@@ -103,7 +109,8 @@ service::shared::shared(front_options with)
           listener_options{options.host, options.certificate, options.key})} {}
 
 admission service::shared::admit(const std::shared_ptr<shared>& self, const client_listener& through,
-                                 const std::string& peer, const std::string& local) {
+                                 const std::shared_ptr<round_mail>& mail, const std::string& peer,
+                                 const std::string& local) {
   ++self->accepted_;
   client_record client{.address = peer, .local_address = local};
   client.needs_password = self->options.guards_far_clients && !is_loopback(host_in(peer));
@@ -122,7 +129,8 @@ admission service::shared::admit(const std::shared_ptr<shared>& self, const clie
     client.id = ++self->last_client_;
     self->clients_.emplace(client.id, client);
   }
-  std::unique_ptr<client_sink> sink = std::make_unique<session_sink>(self, std::move(client), std::move(*to));
+  std::unique_ptr<client_sink> sink =
+      std::make_unique<session_sink>(self, mail, std::move(client), std::move(*to));
   return {through.tls ? through.tls->in_front_of(std::move(sink)) : std::move(sink), {}};
 }
 

@@ -22,6 +22,7 @@
 
 namespace bulwark::kv {
 
+class round_mail;
 class tls_clients;
 
 struct client_listener {
@@ -38,7 +39,8 @@ struct service::shared final : server_view {
 
   /// Decides on a new connection. Called in the I/O thread of the front.
   static admission admit(const std::shared_ptr<shared>& self, const client_listener& through,
-                         const std::string& peer, const std::string& local);
+                         const std::shared_ptr<round_mail>& mail, const std::string& peer,
+                         const std::string& local);
 
   /// Has all sessions end their conversations.
   void drain();

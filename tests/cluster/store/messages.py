@@ -2,6 +2,7 @@
 """Goal: a subscriber at any node receives each later message once and in order, or loses its connection.
 Method: redis-py against real nodes, whose leader is killed and whose replicas read their logs again."""
 import itertools
+import os
 
 from nodes import sized, until
 from stores import NODES, LONG_TIMEOUTS, Bare, Launched, StoreTest, main, others, redis, served
@@ -42,11 +43,12 @@ class Messages(StoreTest):
         self.expect_closed(listeners[1])
 
     def test_a_message_does_not_overtake_an_unconfirmed_subscription(self):
-        store = self.enterContext(Bare(*LONG_TIMEOUTS))
+        preempted = {node: {"LD_PRELOAD": os.environ["PREEMPTION_SHIM"]} for node in NODES}
+        store = self.enterContext(Bare(*LONG_TIMEOUTS, environments=preempted))
         store.await_serving()
         for node in NODES:
             publisher, listener = store.client(node), subscriber(store.client(node), "first")
-            numbers = range(sized(100, 2000))
+            numbers = range(sized(200, 2000))
             for number in numbers:
                 listener.send_command("SUBSCRIBE", f"{node}:{number}")
                 self.assertEqual(publisher.publish(f"{node}:{number}", number), 1)
