@@ -119,11 +119,7 @@ class archived_cluster {
   }
 };
 
-class archive_faults : public testing::TestWithParam<int> {};
-INSTANTIATE_TEST_SUITE_P(seeds, archive_faults, testing::Range(1, test::sized(3, 13)));
-
-TEST_P(archive_faults, every_point_is_a_moment_through_kills_network_partitions_and_splits) {
-  const auto seed = static_cast<std::uint64_t>(GetParam());
+void expect_moments_through_faults(std::uint64_t seed) {
   archived_cluster original{3, on_disk({.seed = seed}), {.interval = 1s, .base_interval = 9s}};
   auto& cluster = *original.cluster;
   random_stream random{seed};
@@ -160,6 +156,17 @@ TEST_P(archive_faults, every_point_is_a_moment_through_kills_network_partitions_
   original.finish();
   EXPECT_GE(archive_reader{original.store}.points().size(), 10U);
   original.expect_points_are_moments(test::sized(12, 100));
+}
+
+// The number of cases must not depend on the tier, because ctest lists them when the program is built.
+class archive_faults : public testing::TestWithParam<std::uint64_t> {};
+INSTANTIATE_TEST_SUITE_P(odd_and_even_seeds, archive_faults, testing::Values(1, 2));
+
+TEST_P(archive_faults, every_point_is_a_moment_through_kills_network_partitions_and_splits) {
+  for (auto seed = GetParam(); seed <= test::sized(2U, 12U) && !HasFailure(); seed += 2) {
+    SCOPED_TRACE(seed);
+    expect_moments_through_faults(seed);
+  }
 }
 
 TEST(archive_outages, the_logs_wait_for_the_archive_or_else_a_new_base_follows) {
