@@ -251,6 +251,12 @@ bool key_activations::run_handler(key_request& request, std::any& actor, const k
       turn.deadline, host_.address(), turn.above,
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number}),
       turn.timeline.trace};
+  // The reply is stored for the caller's retry, which would otherwise get the error of a handler that was
+  // cut off halfway. turn_limit still bounds the handler.
+  if (turn.as<idempotent_call>()) {
+    context.deadline = instant::max();
+    context.above = nullptr;
+  }
   turn.timeline.enter("handle");
   turn.registration = {requester_.address(), id, std::make_shared<request_context>(std::move(context))};
   post_letter(receiver, {caf::actor_cast<caf::strong_actor_ptr>(requester_), id, std::move(content)});

@@ -40,6 +40,10 @@ caf::behavior observed(keyed_actor<account>* self, key_observer* observer) {
         if (request.cents == -3) return wait_for(1h).then([] { return 0; });
         if (request.cents == -4) self->kept().log.resize(70'000);
         if (request.cents == -5) self->erase();
+        if (request.cents == -6)
+          return wait_for(700ms).then([] { return wait_for(1ms); }).then([=] {
+            return self->kept().balance;
+          });
         return self->kept().balance;
       },
       [=](const approval& delay) {
@@ -88,6 +92,28 @@ TEST_P(keyed_guarantees, an_idempotency_key_outlives_its_actor_and_is_bound_to_a
   for (int repeat = 0; repeat < 2; ++repeat)
     EXPECT_FALSE(node.try_await(ask_once(key, 9s, "error", change{-2})));
   EXPECT_EQ(look_at(cluster, "a").balance, 98);
+}
+
+TEST_P(keyed_guarantees, a_request_with_an_idempotency_key_runs_to_its_end_after_its_callers_timeout) {
+  EXPECT_EQ(look_at(cluster, "a").balance, 100);
+  EXPECT_FALSE(node.try_await(ask_once(key, 100ms, "once", change{-6})));
+  EXPECT_EQ(node.await(ask_once(key, 9s, "once", change{-6})), 94);
+  // Without an idempotency key, nobody could ever get the reply, so the hour of waiting is cut short.
+  EXPECT_FALSE(node.try_await(ask(key, 100ms, change{-3})));
+  EXPECT_EQ(node.await(ask(key, 1s, look{})).balance, 91);
+}
+
+TEST_P(keyed_guarantees, a_request_with_an_idempotency_key_runs_to_its_end_after_its_callers_node_died) {
+  const auto request = [](const services& names) {
+    return ask_once(account_of(names, "a"), 9s, "once", change{-6});
+  };
+  EXPECT_EQ(look_at(cluster, "a").balance, 100);
+  const auto caller = cluster.host_of("account", "a") % 3 + 1;
+  const auto first = cluster.node(caller).start(request(cluster.node(caller).services()));
+  cluster.advance(50ms);
+  ASSERT_TRUE(first->pending());
+  cluster.kill(caller);
+  EXPECT_EQ(cluster.await_with_retries(request), 94);
 }
 
 TEST_P(keyed_guarantees, messages_of_one_sender_stay_in_order) {
