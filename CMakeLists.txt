@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(bulwark VERSION 0.3.0 LANGUAGES CXX DESCRIPTION "Fault-tolerant services on the C++ Actor Framework")
 
 option(BULWARK_BUILD_APPS "Build the programs in apps/" ${PROJECT_IS_TOP_LEVEL})
@@ -9,15 +9,14 @@ option(BULWARK_JEMALLOC "The program takes its memory from jemalloc (docs/perfor
 option(BULWARK_CORES_ONLY "Build only the CAF-free cores and their tests (for the thread sanitizer)" OFF)
 set(BULWARK_CAF "$ENV{BULWARK_CAF}" CACHE STRING "0.17 or 1: take only this CAF. Empty: that of CMAKE_PREFIX_PATH, or else of the system")
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost's own package file, which CMake's module for it hands over to anyway
-endif()
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # bulwark has no C++ modules, and the scan would preprocess every source once more.
 
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)  # This is several times faster, and does not affect the targets of the parent project.
 endif()
 
 list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
+include(compiler_check)
 include(bulwark_targets)
 include(bulwark_tests)
 

@@ -46,7 +46,7 @@ function(bulwark_test name)
   endif()
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gmock_main)
-  target_compile_features(${name} PRIVATE cxx_std_20)
+  target_compile_features(${name} PRIVATE cxx_std_23)
   # Tests take longer to build than to run: so they are optimised less than what they test.
   target_compile_options(${name} PRIVATE ${BULWARK_TEST_OPTIMIZATION})
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
@@ -80,11 +80,6 @@ function(bulwark_test name)
     list(APPEND properties ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
   endif()
   gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60 ${filter} PROPERTIES ${properties})
-endfunction()
-
-# bulwark_test_coroutines(<name>): without optimization, any clang runs the program's tests of coroutines, so that CI covers them.
-function(bulwark_test_coroutines name)
-  target_compile_definitions(${name} PRIVATE $<$<AND:$<CXX_COMPILER_ID:Clang>,$<CONFIG:Debug>>:BULWARK_HAS_COROUTINES=1>)
 endfunction()
 
 # bulwark_script_test(<name> [TIMEOUT s] [SLOTS n] [ENVIRONMENT name=value...] COMMAND word...)

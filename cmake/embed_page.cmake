@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Writes the C++ file TO, whose page_files() holds what a browser needs of the folder FROM.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 file(GLOB names RELATIVE "${FROM}" "${FROM}/*.html" "${FROM}/*.css" "${FROM}/*.js" "${FROM}/*.svg")
 set(rows "")

@@ -16,9 +16,6 @@ foreach(name IN ITEMS actors_core supervision_core consensus_core placement cons
     endif()
   endif()
 endforeach()
-if(BULWARK_BACKTRACE_HEADER)
-  string(APPEND link_line "-lbacktrace ")
-endif()
 # What bulwark::program consists of; by the CMake package only.
 foreach(name IN ITEMS kv_core kv os net cluster platform client parts backups assembly node command_line program program_without_store)
   if(TARGET bulwark_${name})

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Fails when a file reaches above its layer, or a core does more than decide. Run: cmake -P cmake/layer_check.cmake
 # [-D ROOT=<tree>]; the test "layers" plants violations and wants them found.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 if(NOT ROOT)
   cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH ROOT)
 endif()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Plants one violation after the other into an empty tree and wants the layer check to find each; and wants silence for what is allowed.
 # Run: cmake -D SCRATCH=<dir> -P cmake/layer_check_test.cmake
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 function(expect_violation wanted file content)
   file(REMOVE_RECURSE "${SCRATCH}")

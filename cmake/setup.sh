@@ -67,6 +67,15 @@ can_have_packages() {
   apt-get satisfy --simulate "$missing" >/dev/null 2>&1
 }
 
+# require_cmake: ends with status 2 unless CMake is new enough to read the presets. CMake itself then checks the compiler.
+require_cmake() {
+  local needed=4.4 found
+  found=$(cmake --version 2>/dev/null | sed -n 's/^cmake version //p') || true
+  printf '%s\n' "$needed" "$found" | sort -C -V && return
+  echo "bulwark needs CMake $needed and GCC 16, but the PATH has ${found:+CMake }${found:-no CMake}. Install them, and put them first in the PATH." >&2
+  exit 2
+}
+
 # build_jobs [TARGET]: one a core, but no more than fit into memory. A unit of the program takes up to 1.5 GiB, one of tests 3.
 build_jobs() {
   local jobs by_memory mib_each=3072
@@ -81,6 +90,7 @@ build_jobs() {
 build() {
   local preset=$1 folder=build/$1 configured_for
   shift
+  require_cmake
   # A folder that was copied or moved after it was built goes on building the sources of the old place.
   configured_for=$(sed -n 's/^CMAKE_HOME_DIRECTORY:INTERNAL=//p' "$folder/CMakeCache.txt" 2>/dev/null || true)
   if [[ -n $configured_for && ! $configured_for -ef . ]]; then

@@ -18,7 +18,7 @@ expect() {
 mkdir -p "$scratch/first/cmake"
 cp "$here/setup.sh" "$scratch/first/cmake"
 cat >"$scratch/first/CMakeLists.txt" <<'END'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(small LANGUAGES NONE)
 file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 add_custom_command(OUTPUT product COMMAND ${CMAKE_COMMAND} -E copy "${PROJECT_SOURCE_DIR}/source" product DEPENDS "${PROJECT_SOURCE_DIR}/source")
@@ -66,6 +66,18 @@ expect "an empty system" "g++, libboost-dev (>= 1.81) | libboost1.81-dev" "$(mis
 expect "Debian 13" "" "$(missing g++ 4:14.2.0-1 libboost-dev 1.83.0.2+b2)"
 expect "Debian 12" "" "$(missing g++ 4:12.2.0-3 libboost1.81-dev 1.81.0-5)"
 expect "a version that is too old" "libboost-dev (>= 1.81) | libboost1.81-dev" "$(missing g++ 4:12.2.0-3 libboost-dev 1.74.0.3)"
+
+# with_cmake [VERSION]: the verdict on that version of CMake, or on none.
+with_cmake() {
+  version=${1:-}
+  cmake() { [[ -n $version ]] && echo "cmake version $version"; }
+  # shellcheck source=cmake/setup.sh
+  (. "$scratch/first/cmake/setup.sh" && require_cmake && echo accepted) 2>&1 | grep -oE 'accepted|has [^ ]+ [0-9A-Za-z.]*\w'
+}
+expect "the CMake of Debian 12" "has CMake 3.25.1" "$(with_cmake 3.25.1)"
+expect "no CMake" "has no CMake" "$(with_cmake)"
+expect "the oldest CMake that fits" "accepted" "$(with_cmake 4.4.0)"
+expect "a later CMake" "accepted" "$(with_cmake 4.10.1)"
 
 ((failed == 0)) && echo "setup: ok"
 exit $failed

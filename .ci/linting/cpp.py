@@ -27,6 +27,13 @@ def compile_commands() -> dict[str, list[str]]:
     return {os.path.relpath(os.path.realpath(entry["file"])): shlex.split(entry["command"]) for entry in reversed(entries)}
 
 
+@functools.cache
+def cxx_library_option() -> str:
+    """Makes clang-tidy read the C++ library of the g++ in the PATH, which may be newer than the system's."""
+    libgcc = subprocess.run(["g++", "-print-libgcc-file-name"], check=True, capture_output=True, text=True).stdout.strip()
+    return f"--gcc-install-dir={os.path.dirname(libgcc)}"
+
+
 def without_files(command: list[str]) -> list[str]:
     return command[:command.index("-o")]
 
@@ -55,7 +62,7 @@ def target_and_flags(name: str) -> tuple[str, list[str]]:
 
 class ClangTidy(Checker):
     name = "clang-tidy"
-    program = "clang-tidy-14"
+    program = "clang-tidy-22"
     is_slow = True
 
     def __init__(self, is_exhaustive: bool) -> None:
@@ -81,7 +88,7 @@ class ClangTidy(Checker):
         unit.write_text("".join(f'#include "{os.path.abspath(name)}"  // NOLINT(bugprone-suspicious-include)\n' for name in names), "utf-8")
         header_filter = "/(" + "|".join(map(re.escape, names)) + ")$"
         findings = run_tool([self.program, "--quiet", "--warnings-as-errors=*", f"--header-filter={header_filter}", str(unit),
-                             "--", *target_and_flags(names[0])[1], *self.analyzer_options], names)
+                             "--", *target_and_flags(names[0])[1], cxx_library_option(), *self.analyzer_options], names)
         if "[clang-diagnostic-error" in findings.text and len(names) > 1:  # The files may only clash with each other.
             first, second = self.check(names[:len(names) // 2]), self.check(names[len(names) // 2:])
             return Findings(first.text + second.text, first.files + second.files)

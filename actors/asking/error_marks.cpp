@@ -27,9 +27,7 @@ bool is_internal_error(const caf::error& error) {
          error.context().get_as<std::string>(0).starts_with(internal_error_mark);
 }
 
-bool quotes_internal_error(std::string_view text) {
-  return text.find(internal_error_mark) != std::string_view::npos;
-}
+bool quotes_internal_error(std::string_view text) { return text.contains(internal_error_mark); }
 
 std::string with_retry_delay(const std::string& text, std::chrono::seconds delay) {
   return text + std::string{retry_delay_mark} + std::to_string(delay.count());

@@ -106,7 +106,7 @@ bool detail::is_unnamed_enumerator(const enum_table& table, const json_value& js
   const auto* as_unsigned = std::get_if<std::uint64_t>(&json.is);
   if (!as_signed && !as_unsigned) return false;
   const auto value = as_signed ? *as_signed : static_cast<std::int64_t>(*as_unsigned);
-  return std::ranges::count(table, value, &enum_entry::value) == 0;
+  return !std::ranges::contains(table, value, &enum_entry::value);
 }
 
 json_value detail::enum_schema(const enum_table& table) {

@@ -54,7 +54,7 @@ form_ptr schema_of(const packed& value) {
 
 void add_schema_of(const packed& value, std::vector<std::string>& texts) {
   const auto known = cached_schemas().find(value.schema);
-  if (known && std::ranges::find(texts, known->schema()) == texts.end()) texts.push_back(known->schema());
+  if (known && !std::ranges::contains(texts, known->schema())) texts.push_back(known->schema());
 }
 
 void require_compatible(const form_ptr& written, const object_form& own) {

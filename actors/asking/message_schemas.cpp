@@ -105,7 +105,7 @@ caf::message convert_values(caf::actor_system& system, const caf::message& conte
 
 void detail::add_message_codec(std::string_view type, const message_codec& codec) {
 #if CAF_MAJOR_VERSION >= 1
-  if (codec.schema()->schema().find(short_name_of_type<custom_caf_encoding>()) != std::string::npos) return;
+  if (codec.schema()->schema().contains(short_name_of_type<custom_caf_encoding>())) return;
 #endif
   const std::lock_guard guard{codecs().mutex};
   codecs().by_type.emplace(type, codec);

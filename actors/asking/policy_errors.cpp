@@ -73,8 +73,7 @@ std::string text_without_mark(const caf::error& error) {
 
 bool forbids_retries(const caf::error& error) {
   const auto text = error_text(error);
-  return text.find(no_retries_mark) != std::string::npos ||
-         text.find(rejection_middle(call_rejection::circuit_open)) != std::string::npos;
+  return text.contains(no_retries_mark) || text.contains(rejection_middle(call_rejection::circuit_open));
 }
 
 }  // namespace bulwark::detail

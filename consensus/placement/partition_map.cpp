@@ -8,7 +8,7 @@ namespace bulwark::consensus::placement {
 
 namespace {
 
-bool contains(const std::vector<node_id>& nodes, node_id node) { return std::ranges::count(nodes, node) > 0; }
+bool contains(const std::vector<node_id>& nodes, node_id node) { return std::ranges::contains(nodes, node); }
 
 void unassign(partition& entry, node_id node) {
   std::erase_if(entry.replicas, [node](const assignment& replica) { return replica.node == node; });
@@ -58,7 +58,7 @@ bool change(partition_map& map, partition& entry, const register_replica& comman
   const auto assigned = std::ranges::find(entry.replicas, command.replica.node, &assignment::node);
   if (assigned == entry.replicas.end() || assigned->version != command.replica.version) return false;
   assigned->disk = command.replica.disk;
-  if (entry.is_founded() || std::ranges::count(entry.replicas, disk_id::none, &assignment::disk) > 0)
+  if (entry.is_founded() || std::ranges::contains(entry.replicas, disk_id::none, &assignment::disk))
     return true;
   entry.founders = entry.replicas;
   for (const auto& founder : entry.founders) entry.reported.voters.push_back(founder.node);
@@ -164,7 +164,7 @@ shard_layout partition_map::shards() const {
 }
 
 bool partition_map::is_unfinished(std::uint32_t index) const {
-  return std::ranges::count(splits.unfinished, index) > 0;
+  return std::ranges::contains(splits.unfinished, index);
 }
 
 bool partition_map::is_pinned(std::uint32_t index) const {

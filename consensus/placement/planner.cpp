@@ -116,12 +116,12 @@ class planner {
                                                                    node_id node) const {
     const auto condition = condition_of(node);
     const bool is_unable = condition == node_condition::down || condition == node_condition::failed ||
-                           std::ranges::count(entry.reported.voters, node) == 0;
+                           !std::ranges::contains(entry.reported.voters, node);
     return {is_unable, entry.active_move() && entry.active_move()->source == node, condition};
   }
 
   [[nodiscard]] bool may_lead(const partition& entry, node_id node) const {
-    return std::ranges::count(entry.reported.voters, node) > 0 && is_up(node);
+    return std::ranges::contains(entry.reported.voters, node) && is_up(node);
   }
 
   [[nodiscard]] std::optional<map_command> replace_leader() const {

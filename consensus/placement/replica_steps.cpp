@@ -58,9 +58,9 @@ replica_options with_identity(replica_options options, const replica_record& sto
   options.self = stored.assigned.node;
   options.members.clear();
   for (const auto& founder : stored.founders) options.members.push_back(founder.node);
-  options.joins = std::ranges::count(options.members, options.self) == 0;
+  options.joins = !std::ranges::contains(options.members, options.self);
   // Any other replica, even on a founder's node, votes only once a configuration names its disk.
-  const bool is_founder = std::ranges::count(stored.founders, stored.assigned) > 0;
+  const bool is_founder = std::ranges::contains(stored.founders, stored.assigned);
   options.disk = {stored.assigned.disk, is_founder ? disk_standing::sound : disk_standing::forgot, {}};
   return options;
 }

@@ -118,7 +118,7 @@ void schema_negotiator::ask(const replica_report& group) {
 /// Members may answer until the next question is asked, because the latency of the log is unknown.
 void schema_negotiator::conclude() {
   const auto has_answered = [this](std::uint32_t node) {
-    return std::ranges::find(answers_, node, &forms_answer::node) != answers_.end();
+    return std::ranges::contains(answers_, node, &forms_answer::node);
   };
   if (!std::ranges::all_of(members_, has_answered)) return;
   question_ = 0;

@@ -59,7 +59,7 @@ std::string base_name(std::string_view path) { return std::string{path.substr(pa
 /// Most frames of a handler's stack only pass its call on.
 bool is_dispatch(const source_frame& frame) {
   if (frame.file.empty()) return frame.function.starts_with("std::") || frame.function.starts_with("caf::");
-  return frame.file.find("/c++/") != std::string::npos || frame.file.find("/caf/") != std::string::npos;
+  return frame.file.contains("/c++/") || frame.file.contains("/caf/");
 }
 
 std::vector<source_frame> relevant_frames(std::span<const code_address> addresses, bool may_look_up) {

@@ -51,7 +51,7 @@ add_dependencies(cluster_test bulwark example_shop slow_office late_office bulwa
 
 # Moves the wall clock of a process that it is preloaded into.
 add_library(bulwark_clock_shim MODULE clock_shim.cpp)
-target_compile_features(bulwark_clock_shim PRIVATE cxx_std_20)
+target_compile_features(bulwark_clock_shim PRIVATE cxx_std_23)
 target_link_libraries(bulwark_clock_shim PRIVATE ${CMAKE_DL_LIBS})
 
 # Nodes on disks that lose power, fail and fill up, and with clocks that jump; and the rebuild of a damaged one.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25)  # Projects written for earlier releases have the policies of this version, and C++20.
 project(bulwark_consumer LANGUAGES CXX)
 
 find_package(bulwark 0.1 REQUIRED COMPONENTS program testkit)

@@ -25,12 +25,12 @@ test('the document is valid for every kind of type', async context => {
 
 test('a generated client calls the market', async context => {
   const {folder, nodes} = await launchMarket(context, 1);
-  const run = (tool, ...words) => execFileSync(`${modules}/.bin/${tool}`, words, {cwd: folder, stdio: 'inherit'});
+  const run = (tool, ...words) => execFileSync(`${modules}/${tool}`, words, {cwd: folder, stdio: 'inherit'});
   writeFileSync(`${folder}/openapi.json`, JSON.stringify(await validDocument(nodes[0])));
   symlinkSync(modules, `${folder}/node_modules`);
   copyFileSync(new URL('openapi_client.mts', import.meta.url), `${folder}/client.mts`);
-  run('openapi-typescript', 'openapi.json', '-o', 'market.d.ts');
-  run('tsc', '--strict', '--skipLibCheck', '--module', 'nodenext', 'client.mts');
+  run('.bin/openapi-typescript', 'openapi.json', '-o', 'market.d.ts');
+  run('typescript-7/bin/tsc', '--strict', '--skipLibCheck', '--module', 'nodenext', 'client.mts');
   const {tryMarket} = await import(`${folder}/client.mjs`);
   assert.deepEqual(await tryMarket(nodes[0]), [404, 201, null, 'user', 'open', 'bob']);
 });
@@ -74,6 +74,7 @@ test('a checkout is exported in the schema of OTLP', async context => {
   assert.ok(!JSON.stringify(exports).includes(token));
 
   // These classes are generated from the protocol's .proto files. A field that they lack, or a wrong type, would not survive them.
+  // The package is held at version 0.216, because later ones do not have the classes.
   const {ExportTraceServiceRequest: schema} = require('@opentelemetry/otlp-transformer/build/src/generated/root.js').opentelemetry.proto.collector.trace.v1;
   const idDigits = {traceId: 32, spanId: 16, parentSpanId: 16};
   for (const body of exports) {

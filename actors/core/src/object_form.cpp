@@ -193,7 +193,7 @@ bool covers(const form_part& newer, const form_part& older) {
 
 std::vector<form_ptr> shorter_forms(const form_part& form, std::size_t forms_max) {
   std::vector<form_ptr> forms;
-  if (form.text.find('^') != std::string_view::npos) return forms;
+  if (form.text.contains('^')) return forms;
   std::map<std::string_view, const form_part*> objects;
   gather_objects(form, objects);
   std::set<field_counts> known;

@@ -63,7 +63,7 @@ void append_one_line(std::string& out, std::string_view text, std::string_view k
     const auto [value, bytes] = first_code_point(text);
     if (bytes == 0)
       append_escape(out, static_cast<unsigned char>(text.front()));
-    else if (needs_escape(value) && kept.find(text.front()) == std::string_view::npos)
+    else if (needs_escape(value) && !kept.contains(text.front()))
       append_escape(out, value);
     else
       out += text.substr(0, bytes);

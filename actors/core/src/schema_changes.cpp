@@ -31,7 +31,7 @@ std::string find_changed_enumerator(const form_part& other, const form_part& own
     agreed_values.insert(value);
   }
   for (const auto& [name, value] : ours)
-    if (!agreed_values.contains(value) && std::ranges::count(theirs, value, &detail::enum_entry::value) > 0)
+    if (!agreed_values.contains(value) && std::ranges::contains(theirs, value, &detail::enum_entry::value))
       return std::string{name};
   return {};
 }
@@ -83,7 +83,7 @@ class schema_comparison {
   static bool has_moved(const form_part& theirs, const form_part& ours, const form_part& parent) {
     if (!ours.field.empty() || theirs.kind != '(' || theirs.type.empty() || theirs.type == ours.type)
       return false;
-    return std::ranges::count(parent.parts, theirs.type, &form_part::type) > 0;
+    return std::ranges::contains(parent.parts, theirs.type, &form_part::type);
   }
 
   std::set<std::pair<const form_part*, const form_part*>> visited_;
@@ -96,7 +96,7 @@ const form_part& child_schema(const form_part& part, std::size_t index) {
 }
 
 bool have_same_layout(const form_part& newer, const form_part& older) {
-  return newer.text == older.text && newer.text.find('^') == std::string_view::npos;
+  return newer.text == older.text && !newer.text.contains('^');
 }
 
 void project(const form_part& newer, std::string_view bytes, const form_part& older,

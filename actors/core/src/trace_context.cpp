@@ -43,7 +43,7 @@ trace_context parse_traceparent(std::string_view header) {
   for (std::size_t index = 0; index < length; ++index) {
     const bool is_separator = index == 2 || index == 35 || index == 52;
     const auto allowed = is_separator ? "-" : hex_digits;
-    if (allowed.find(header[index]) == std::string_view::npos) return {};
+    if (!allowed.contains(header[index])) return {};
   }
   const auto number_at = [&](std::size_t offset, std::size_t digits) {
     std::uint64_t number = 0;

@@ -23,7 +23,7 @@ kv::clock_reading read_clocks() { return {std::chrono::steady_clock::now(), unix
 bool is_append_only_text(const std::filesystem::path& path, std::string_view start) {
   if (start.empty()) return path.extension() == ".aof";
   return start.starts_with("file ") || start.starts_with("#TS:") ||
-         (start.starts_with('*') && start.find("\r\n$") != std::string_view::npos);
+         (start.starts_with('*') && start.contains("\r\n$"));
 }
 
 [[noreturn]] void refuse_directory(const std::filesystem::path& path) {

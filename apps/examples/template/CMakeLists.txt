@@ -5,9 +5,11 @@
 #   cmake -B build -D BULWARK_GIT_URL=URL_OR_PATH        clones bulwark, and builds it with the application
 #
 # While you develop, add -D HELLO_QUICK_EDITS=ON. Your own sources then compile about a third faster, and bulwark stays optimized.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(hello LANGUAGES CXX)
 
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # The scan slows every build down. Remove this line if you use C++ modules.
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()

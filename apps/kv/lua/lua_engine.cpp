@@ -119,7 +119,7 @@ int error_reply(lua_State* state) {
   }
   auto text = text_at(state, 1);
   if (text.starts_with('-')) text.remove_prefix(1);
-  auto& whole = context_of(state).scratch = text.find(' ') == std::string_view::npos ? "ERR " : "";
+  auto& whole = context_of(state).scratch = text.contains(' ') ? "" : "ERR ";
   push_tagged(state, "err", whole.append(text));
   return 1;
 }

@@ -4,6 +4,7 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <thread>
@@ -83,7 +84,7 @@ tls_connection cluster_contact::dial() {
   if (last_address_) addresses.push_back(*last_address_);
   guard.unlock();
   const auto add = [&](const peer_address& address) {
-    if (std::ranges::count(addresses, address) == 0) addresses.push_back(address);
+    if (!std::ranges::contains(addresses, address)) addresses.push_back(address);
   };
   for (const auto& address : identity.doors) add(parse_address(address));
   for (const auto& [number, enrolled] : identity.known.nodes) add(admin_address_of(enrolled.at));

@@ -107,7 +107,7 @@ void judge_partitions(const cluster_view& view, verdict& result) {
   std::string unavailable, degraded;
   for (const auto& partition : partitions.list) {
     // The node that drives a split reports it if keys have to wait for long.
-    if (std::ranges::count(partitions.forming, partition.name) > 0) continue;
+    if (std::ranges::contains(partitions.forming, partition.name)) continue;
     if (partition.leader.empty())
       unavailable += ' ' + partition.name;
     else if (voters_in_sync(partition, {}) < partitions.copies)

@@ -45,7 +45,7 @@ archive_access archive_access::resolved() const {
     default_to_environment(result.region, {"AWS_REGION", "AWS_DEFAULT_REGION"});
     default_to_environment(result.ca_file, {"AWS_CA_BUNDLE"});
     if (!credentials_file.empty()) default_to_environment(result.profile, {"AWS_PROFILE"});
-  } else if (location.find("://") == std::string::npos) {
+  } else if (!location.contains("://")) {
     make_absolute(result.location);
   }
   while (result.location.size() > 1 && result.location.ends_with('/') && !result.location.ends_with("://"))

@@ -19,7 +19,7 @@ void add_common_options(CLI::App& command, common_options& common, std::string& 
       node ? "Node to send from (default: the first that is up), or an admin address as HOST:PORT"
            : "Admin address of any node, as HOST:PORT, to reach a remote cluster";
   command.add_option("--at", at_help)->type_name("TEXT")->each([&common, node](const std::string& value) {
-    if (node && value.find(':') == std::string::npos) {
+    if (node && !value.contains(':')) {
       *node = value;
     } else {
       common.at = value;

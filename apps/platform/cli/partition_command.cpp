@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
 #include <iostream>
 #include <thread>
 
@@ -51,8 +52,7 @@ void require_reachable_numbers(const partition_view& partitions, const partition
 control_answer ask_after_move(const control_question& request, std::chrono::seconds timeout) {
   for (const auto deadline = std::chrono::steady_clock::now() + timeout;;) {
     auto answer = ask(request, partition_request_timeout);
-    if (answer.line.find("is moving to disk") == std::string::npos ||
-        std::chrono::steady_clock::now() >= deadline)
+    if (!answer.line.contains("is moving to disk") || std::chrono::steady_clock::now() >= deadline)
       return answer;
     std::this_thread::sleep_for(std::chrono::milliseconds{500});
   }
@@ -94,7 +94,7 @@ partition_view await_partitions(const common_options& common, std::chrono::secon
     auto partitions = partitions_in(observe(directory, common.timeout));
     if (!partitions.list.empty() && partitions.migrating.empty() && partitions.count >= count_min &&
         describe_splits(partitions).empty() &&
-        std::ranges::count(partitions.list, std::string{}, &partition_row::leader) == 0)
+        !std::ranges::contains(partitions.list, std::string{}, &partition_row::leader))
       return partitions;
     if (std::chrono::steady_clock::now() >= deadline)
       throw failure(exit_code::unhealthy,

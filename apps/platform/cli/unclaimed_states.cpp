@@ -52,7 +52,7 @@ class unclaimed_states {
       throw failure{exit_code::unhealthy, "there is no unclaimed state \"" + name + '"',
                     "`bulwark states` lists them"};
     for (const auto& node : config_.nodes)
-      if (std::ranges::count(nodes_by_state_.at(name), node.id) == 0)
+      if (!std::ranges::contains(nodes_by_state_.at(name), node.id))
         throw failure{exit_code::unhealthy, node.id + " still uses this state, or does not answer",
                       "every node must be up and run a program without it"};
     const auto request = compact({{"do", "drop_state"}, {"name", name}});

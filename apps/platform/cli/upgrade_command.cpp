@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
 #include <thread>
 
 #include "admin/cluster_contact.hpp"
@@ -16,7 +17,7 @@ constexpr std::chrono::milliseconds finalize_request_timeout{30'000};
 /// The nodes turn the new features on one after the other. It is no error if one of them takes longer.
 void await_finalization(const cluster_directory& directory, const common_options& common) {
   const auto is_pending = [](const node_view& node) {
-    return std::ranges::count(node.warnings, "upgrade", &warning_view::about) > 0;
+    return std::ranges::contains(node.warnings, "upgrade", &warning_view::about);
   };
   for (int polls = 0; polls < 25 && std::ranges::any_of(observe(directory, common.timeout).nodes, is_pending);
        ++polls)

@@ -139,7 +139,7 @@ json retire(const enrollment_context& context, const json& request) {
     return entry.first != leave.number && entry.second.is == enrolment::standing::in;
   };
   const auto copies = context.partitions->overview().copies;
-  if (std::ranges::count(context.partitions->needed_nodes(), leave.number) > 0 &&
+  if (std::ranges::contains(context.partitions->needed_nodes(), leave.number) &&
       std::ranges::count_if(context.registry->applied().nodes, stays) < copies)
     return failure("each partition needs " + std::to_string(copies) +
                    " nodes, so another node must join before this one can retire");

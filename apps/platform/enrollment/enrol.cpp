@@ -38,7 +38,7 @@ peer_address choose_address(const node_options& options, const peer_address& pre
   const auto hosts = own_hosts();
   const bool keeps_host =
       !previous.host.empty() && (was_given || is_loopback(previous.host) || hosts.empty() ||
-                                 std::ranges::count(hosts, previous.host) > 0);
+                                 std::ranges::contains(hosts, previous.host));
   if (address.host.empty() && keeps_host) address.host = previous.host;
   if (address.host.empty()) address.host = hosts.empty() ? "127.0.0.1" : hosts.front();
   const bool follows_listen = options.listen.port != 0 && (!options.address.host.empty() || !was_given);
@@ -267,7 +267,7 @@ std::vector<std::string> own_hosts() {
   }
   ::freeifaddrs(first);
   std::stable_partition(hosts.begin(), hosts.end(),
-                        [](const std::string& host) { return host.find(':') == std::string::npos; });
+                        [](const std::string& host) { return !host.contains(':'); });
   return hosts;
 }
 

@@ -173,7 +173,7 @@ std::string registry_creation_blocker(const enrollment_context& context) {
   for (const auto& [node, entry] : file->known.nodes) {
     const auto* member = group ? group->nodes().find(node) : nullptr;
     if (!member ||
-        (member->state != member_state::removed && std::ranges::count(member->roles, registry_role) == 0))
+        (member->state != member_state::removed && !std::ranges::contains(member->roles, registry_role)))
       return cluster::name_of_node(node) +
              " has not been up with --address yet, or runs a release without that option; upgrade it and "
              "start it with --address";

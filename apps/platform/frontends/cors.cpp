@@ -37,7 +37,7 @@ std::optional<http_headers> cors_policy::admit(request_header& header) const {
   if (!origins_.empty()) fields.emplace_back("Vary", "Origin");
   if (header.count(field::origin) == 0 || (has_token_ && origins_.empty())) return fields;
   const std::string origin{header[field::origin]}, host{header[field::host]};
-  if (origin != "*" && std::ranges::count(origins_, origin) > 0) {
+  if (origin != "*" && std::ranges::contains(origins_, origin)) {
     fields.emplace_back("Access-Control-Allow-Origin", origin);
     fields.emplace_back("Access-Control-Allow-Credentials", "true");
     return fields;
@@ -46,7 +46,7 @@ std::optional<http_headers> cors_policy::admit(request_header& header) const {
   const bool is_secure = uses_tls_ || header["X-Forwarded-Proto"].starts_with("https");
   if (serves_own_pages_ && ((origin == "http://" + host && !is_secure) || origin == "https://" + host))
     return fields;
-  if (std::ranges::count(origins_, "*") == 0) return std::nullopt;
+  if (!std::ranges::contains(origins_, "*")) return std::nullopt;
   header.erase(field::cookie);
   fields.emplace_back("Access-Control-Allow-Origin", "*");
   return fields;
@@ -54,7 +54,7 @@ std::optional<http_headers> cors_policy::admit(request_header& header) const {
 
 http_headers cors_policy::fields_for_unparsed(request_header header, std::string_view text) const {
   if (origins_.empty()) return {};
-  while (text.find('\n') != std::string_view::npos) {
+  while (text.contains('\n')) {
     auto line = take_until(text, '\n');
     if (ascii_lowercase(take_until(line, ':')) != "origin") continue;
     header.set(boost::beast::http::field::origin, std::string{trim_blanks(take_until(line, '\r'))});

@@ -81,7 +81,7 @@ later<std::string> job_id_for(const job_queue& queue, const http_call& call) {
 
 /// The text of an exception or an error follows its type and a colon.
 std::string job_problem_for_client(const std::string& problem) {
-  if (problem.find(": ") == std::string::npos) return problem;
+  if (!problem.contains(": ")) return problem;
   return "the last attempt has failed; an operator can see why with `jobs show`";
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "http_spans.hpp"
 
+#include <algorithm>
+
 #include "bulwark/actors/tracing.hpp"
 #include "url_text.hpp"
 
@@ -18,7 +20,7 @@ void add_attribute(span_text& text, const char* key, const auto& value) {
 
 void add_method_and_status(span_text& text, const std::string& method, unsigned status) {
   constexpr std::array known{"CONNECT", "DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"};
-  const bool is_known = std::ranges::count(known, method) > 0;
+  const bool is_known = std::ranges::contains(known, method);
   add_attribute(text, "http.request.method", is_known ? method : "_OTHER");
   if (!is_known) add_attribute(text, "http.request.method_original", method);
   if (status != 0) add_attribute(text, "http.response.status_code", std::int64_t{status});

@@ -59,7 +59,7 @@ nlohmann::ordered_json to_ordered_json(const json_value& value) {
 
 json_value read_json(std::string_view text) {
   // The parser would take this byte for the end of the text.
-  if (text.find('\0') != std::string_view::npos) throw json_mismatch{"invalid JSON: it contains a NUL byte"};
+  if (text.contains('\0')) throw json_mismatch{"invalid JSON: it contains a NUL byte"};
   nlohmann::json parsed;
   try {
     parsed = nlohmann::json::parse(text);
@@ -79,7 +79,7 @@ std::string text_member(const json_value& object, std::string_view name) {
 bool looks_like_form(std::string_view text) {
   constexpr std::string_view blanks_and_byte_order_mark = " \t\r\n\xEF\xBB\xBF";
   return text.find_first_not_of(blanks_and_byte_order_mark) != text.find_first_of("{[\"") &&
-         text.find('=') != std::string_view::npos;
+         text.contains('=');
 }
 
 std::size_t parsed_size_of(std::string_view text) {

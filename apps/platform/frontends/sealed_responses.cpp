@@ -33,7 +33,7 @@ bool may_identify_caller(const std::string& name) {
     if (name.starts_with(take_until(rest, ' '))) return false;
   constexpr std::array parts{"attempt", "client-ip", "correlation", "request-id",
                              "retry",   "timeout",   "trace"};
-  return std::ranges::none_of(parts, [&](const char* part) { return name.find(part) != std::string::npos; });
+  return std::ranges::none_of(parts, [&](const char* part) { return name.contains(part); });
 }
 
 url_parameters credentials_in(const http_call& call) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "signed_token.hpp"
 
+#include <algorithm>
+
 #include "base64.hpp"
 #include "bulwark/actors/refuse.hpp"
 
@@ -58,7 +60,7 @@ caf::expected<signed_token> signed_token::parse(std::string_view text) {
 }
 
 caf::error signed_token::check_rules(const identity_provider& provider, std::int64_t now_unix_ms) const {
-  if (!provider.algorithms.empty() && std::ranges::count(provider.algorithms, algorithm_->name) == 0)
+  if (!provider.algorithms.empty() && !std::ranges::contains(provider.algorithms, algorithm_->name))
     return invalid_token("has an algorithm that is not accepted");
   const auto* audience = detail::find_member(claims_, "aud");
   if (!audience || !is_or_contains(*audience, provider.audience))

@@ -32,8 +32,7 @@ bool may_be_dns_rebinding(std::string_view authority, std::uint16_t port) {
   const bool is_address =
       authority.starts_with('[') || host.find_first_not_of("0123456789.") == std::string::npos;
   const auto is_within = [&](const char* domain) { return host.ends_with(domain); };
-  if (is_address || host.find('.') == std::string::npos || std::ranges::any_of(private_domains, is_within))
-    return false;
+  if (is_address || !host.contains('.') || std::ranges::any_of(private_domains, is_within)) return false;
   const auto colon = authority.find(':');
   return colon == std::string_view::npos ? port == 80 : authority.substr(colon + 1) == std::to_string(port);
 }

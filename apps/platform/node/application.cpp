@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/node/application.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -23,7 +24,7 @@ application with_parts_taken_in(application app) {
     append_all(app.commands, part.commands);
     // An application may have had an option before a part got one of the same name.
     for (const auto& option : part.options)
-      if (std::ranges::count(own_options, option.name, &application_option::name) == 0)
+      if (!std::ranges::contains(own_options, option.name, &application_option::name))
         app.options.push_back(option);
   }
   app.children = [parts = std::exchange(app.parts, {}), app_children = app.children](const services& names) {

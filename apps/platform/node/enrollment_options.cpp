@@ -23,7 +23,7 @@ endpoint address_in(const std::string& option, const std::string& text, std::uin
 bool is_plain_name(const std::string& text, std::size_t length_max, std::string_view punctuation) {
   return text.size() <= length_max && std::ranges::all_of(text, [&](char letter) {
            return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-                  (letter >= '0' && letter <= '9') || punctuation.find(letter) != std::string_view::npos;
+                  (letter >= '0' && letter <= '9') || punctuation.contains(letter);
          });
 }
 

@@ -33,7 +33,7 @@ std::vector<std::filesystem::path> cgroup_limit_files() {
   std::ifstream memberships{"/proc/self/cgroup"};
   for (std::string line; std::getline(memberships, line);) {
     const bool is_version_2 = line.starts_with("0::");
-    if (!is_version_2 && line.find(":memory:") == std::string::npos) continue;
+    if (!is_version_2 && !line.contains(":memory:")) continue;
     std::filesystem::path directory{is_version_2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory"};
     for (const auto& name : "." / std::filesystem::path{line.substr(line.find('/') + 1)}) {
       directory /= name;

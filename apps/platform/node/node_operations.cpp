@@ -260,7 +260,7 @@ void handle_kill(control_actor& self, operation_call& call) {
   const char* renamed_to = nullptr;
   for (const auto& [former, current] : former_actor_paths)
     if (path == former) renamed_to = current;
-  if (!renamed_to && path.find('/') != std::string::npos) return kill_path(self, root, path, reply);
+  if (!renamed_to && path.contains('/')) return kill_path(self, root, path, reply);
   self.request(root, actor_timeout, get_tree{300})
       .then(
           [&self, root, path, renamed_to, reply](const tree_node& tree) {

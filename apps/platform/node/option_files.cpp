@@ -131,7 +131,7 @@ std::string options_as_toml(const CLI::App& parser, const argument_list& typed,
   for (const auto* option : parser.get_options()) {
     const auto name = option->get_name();
     if (!name.starts_with("--") || option->count() == 0 || !value_in(typed, name) ||
-        std::ranges::count(unsaved_options, name) > 0 || option->get_group() == cluster::restore_option_group)
+        std::ranges::contains(unsaved_options, name) || option->get_group() == cluster::restore_option_group)
       continue;
     auto value = option->results().back();
     const bool names_file =

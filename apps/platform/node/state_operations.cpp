@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "node/state_operations.hpp"
 
+#include <algorithm>
+
 #include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
 #include "admin/partition_view.hpp"
@@ -102,7 +104,7 @@ void handle_drop_state(control_actor& self, operation_call& call) {
   const auto& reply = call.reply;
   const auto state = call.argument("name");
   const auto name = state.is_string() ? state.get<std::string>() : std::string{};
-  if (std::ranges::count(process_warnings().all(), "unclaimed-state/" + name, &node_warning::about) == 0)
+  if (!std::ranges::contains(process_warnings().all(), "unclaimed-state/" + name, &node_warning::about))
     return reply(failure("expected the name of an unclaimed state in \"name\""));
   const auto not_confirmed = failure("the cluster did not confirm that the state was dropped");
   const consensus::submit command{static_cast<std::uint8_t>(consensus::request_kind::write),

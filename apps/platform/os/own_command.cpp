@@ -37,8 +37,8 @@ bool takes_directory(std::string_view command) {
   constexpr std::array<std::string_view, 10> excluded{
       "create", "join", "login", "node", "certificate", "certificates", "demo", "version", "help", "COMMAND"};
   const auto name = command.substr(0, command.find(' '));
-  return !name.starts_with('-') && std::ranges::find(excluded, name) == excluded.end() &&
-         command.find("--dir") == std::string_view::npos && command.find("--help") == std::string_view::npos;
+  return !name.starts_with('-') && !std::ranges::contains(excluded, name) && !command.contains("--dir") &&
+         !command.contains("--help");
 }
 
 std::map<std::string, std::string>& remote_options() {
@@ -53,7 +53,7 @@ std::string cluster_options_for(std::string_view command, const std::string& dir
   std::string options;
   if (!directory.empty() && !remote.contains("--context") && !remote.contains("--token-file"))
     options = " --dir " + shell_word(directory);
-  if (std::ranges::count(local_commands, command.substr(0, command.find(' '))) == 0)
+  if (!std::ranges::contains(local_commands, command.substr(0, command.find(' '))))
     for (const auto& [option, value] : remote) options += ' ' + option + ' ' + shell_word(value);
   return options;
 }

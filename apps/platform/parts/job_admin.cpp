@@ -90,7 +90,7 @@ jobs::list query_of(const job_admin_request& request) {
   jobs::list query{request.whom, {}, request.after, request.count};
   for (auto state = jobs::job_state::waiting; state <= jobs::job_state::put_aside;
        state = static_cast<jobs::job_state>(static_cast<int>(state) + 1))
-    if (std::ranges::count(request.states, to_string(state)) > 0) query.states |= bit_of(state);
+    if (std::ranges::contains(request.states, to_string(state))) query.states |= bit_of(state);
   return query;
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -102,7 +103,7 @@ later<std::set<std::string>> select_workflows(const services& names, const workf
   queries.reserve(states.size());
   for (const auto& state : states)
     queries.push_back(query_workflows(names, {.label = state, .after = request.id, .count = count}));
-  const bool wants_paused = std::ranges::count(states, to_string(workflow_state::paused)) > 0;
+  const bool wants_paused = std::ranges::contains(states, to_string(workflow_state::paused));
   const auto merge = [dead_letters, wants_paused, after = request.id](const std::vector<key_page>& pages) {
     std::set<std::string> ids;
     for (const auto& page : pages)
@@ -133,7 +134,7 @@ later<json_value> list_by_state(const services& names, const workflow_request& r
 }
 
 bool has_requested_state(const workflow_request& request, workflow_state state) {
-  return request.states.empty() || std::ranges::count(request.states, to_string(state)) > 0;
+  return request.states.empty() || std::ranges::contains(request.states, to_string(state));
 }
 
 /// Unlike list_by_state(), this reads all workflows, one page at a time.

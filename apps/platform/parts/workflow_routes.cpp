@@ -36,7 +36,7 @@ json_value status_schema_of(const detail::workflow_types& types) {
 /// A reason begins with bulwark's own words. Exceptions follow a colon, and names with keys are in quotes.
 std::string pause_summary_for_client(const std::string& reason) {
   const auto summary = reason.substr(0, std::min(reason.find(": "), reason.find("; ")));
-  return "the workflow is paused" + (summary.find('"') == std::string::npos ? ": " + summary : "");
+  return "the workflow is paused" + (summary.contains('"') ? "" : ": " + summary);
 }
 
 std::string workflow_problem_for_client(const workflow_record& record) {

@@ -75,12 +75,12 @@ identity_verdict identity_check::check(node_id peer, std::string_view statement,
 
   identity_verdict verdict;
   const auto is_refused = [&] {
-    return stated.is_duplicate != 0 || std::ranges::count(duplicates_of(peer), stated.process) > 0;
+    return stated.is_duplicate != 0 || std::ranges::contains(duplicates_of(peer), stated.process);
   };
   if (is_alive && !is_refused())
     verdict.has_found_duplicate =
         note_alive(peer, {stated.process, now - std::chrono::milliseconds{stated.uptime_ms}});
-  if (std::ranges::count(stated.receiver_duplicates, process_) > 0) is_duplicate_ = true;
+  if (std::ranges::contains(stated.receiver_duplicates, process_)) is_duplicate_ = true;
   if (is_duplicate_ || is_refused()) {
     verdict.fault = identity_fault::duplicate;
     return verdict;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "backup/backup_run.hpp"
 
+#include <algorithm>
+
 #include "backup/backup_cut.hpp"
 #include "backup/backup_format.hpp"
 #include "bulwark/consensus/core/wire.hpp"
@@ -85,7 +87,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
       return directory.find_local(parent, {}) &&
              !directory.splits_of(parent).has_sealed(shards_.first_shards_of(partition));
     }
-    return std::ranges::count(context_->tables, partition != shards_.jobs(), &movable_table::has_keys) == 0;
+    return !std::ranges::contains(context_->tables, partition != shards_.jobs(), &movable_table::has_keys);
   }
 
   later<capture_reply> ask_capture(const source& group, std::uint32_t bytes_max) const {

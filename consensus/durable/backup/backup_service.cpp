@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "backup/backup_service.hpp"
 
+#include <algorithm>
+
 #include "backup/archive_messages.hpp"
 #include "backup/backup_run.hpp"
 #include "backup/logged_slots.hpp"
@@ -135,7 +137,7 @@ class backup_service final : public system_actor {
   }
 
   void begin(const capture_request& request, const caf::actor& replica, bool is_base) {
-    if (std::ranges::count(backups_, request.backup) == 0) {
+    if (!std::ranges::contains(backups_, request.backup)) {
       // Only one node writes the archive, so an earlier base has been abandoned.
       if (is_base) discard(std::exchange(base_, request.backup));
       const auto others = backups_.size() - std::ranges::count(backups_, base_);

@@ -34,7 +34,7 @@ std::vector<std::string> detail::former_job_kinds(const std::string& kind) {
 }
 
 bool detail::is_job_of_kind(const std::string& stored_kind, const std::string& kind) {
-  return stored_kind == kind || std::ranges::count(former_job_kinds(kind), stored_kind) > 0;
+  return stored_kind == kind || std::ranges::contains(former_job_kinds(kind), stored_kind);
 }
 
 }  // namespace bulwark

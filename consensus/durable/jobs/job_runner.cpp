@@ -207,7 +207,7 @@ class job_runner final : public lease_holder {
 
   [[nodiscard]] worker_pool* pool_for(const std::string& kind) {
     const auto found = std::ranges::find_if(idle_pools_, [&](const worker_pool& candidate) {
-      return candidate.kind == kind || std::ranges::count(candidate.former_kinds, kind) > 0;
+      return candidate.kind == kind || std::ranges::contains(candidate.former_kinds, kind);
     });
     return found == idle_pools_.end() ? nullptr : &*found;
   }

@@ -65,7 +65,7 @@ later<verification> check_duplicates(const caf::actor& table, const verification
     return when_all(std::move(confirmations)).then([progress](const std::vector<std::string>& texts) {
       auto result = progress;
       for (const auto& text : texts)
-        if (!text.empty() && std::ranges::count(result.problems, text) == 0) result.problems.push_back(text);
+        if (!text.empty() && !std::ranges::contains(result.problems, text)) result.problems.push_back(text);
       return result;
     });
   };

@@ -56,7 +56,7 @@ std::vector<index_definition> define_indexes(const keyed_kind& kind) {
     if (!schema) throw std::invalid_argument{"it has indexes, but no state"};
     auto index =
         define_declared(declared, *schema, !options.accepts_new_default && kind.default_state() == state);
-    if (std::ranges::count(indexes, index.id, &index_definition::id) > 0)
+    if (std::ranges::contains(indexes, index.id, &index_definition::id))
       throw std::invalid_argument{"it has the index on " + field_list(index) + " twice"};
     indexes.push_back(std::move(index));
   }

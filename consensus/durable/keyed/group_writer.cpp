@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "group_writer.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <map>
 
@@ -229,7 +230,7 @@ class group_writer final : public batching_actor {
       }
       for (auto& [handle, service, offer] :
            batch.emplace_back(std::move(group.commits.front())).request.keys) {
-        if (std::ranges::count(joint.required, offer.guard) == 0) joint.required.push_back(offer.guard);
+        if (!std::ranges::contains(joint.required, offer.guard)) joint.required.push_back(offer.guard);
         size += offer.change.size();
         by_service[service].saves.push_back(std::move(offer.change));
       }

@@ -207,7 +207,7 @@ bool key_host::waits_for_more() {
 bool key_host::prepares_rejoin() {
   if (!has_yielded_ || stop_reason_ || node_context_.is_draining()) return is_deposed();
   const bool is_needed =
-      scope_.partition_count() == 0 && std::ranges::count(shards().grants(), 0, &grant::host) > 0;
+      scope_.partition_count() == 0 && std::ranges::contains(shards().grants(), 0, &grant::host);
   if (health_.should_yield() && !is_needed) return false;
   for (std::uint32_t shard = 0; shard < shard_count; ++shard)
     if (shards().owns(shard)) activations_->core().release(shard);

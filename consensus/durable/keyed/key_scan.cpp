@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/key_scan.hpp"
 
+#include <algorithm>
+
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/outbox.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -31,7 +33,7 @@ later<scan_reply> await_transactions(const later<scan_reply>& query, const scan_
   const auto check = [query, waits, awaited = page.in_doubt, end = page.next](scan_reply again) {
     again.end_at(end);
     std::erase_if(again.in_doubt,
-                  [&](const key_in_doubt& found) { return std::ranges::count(awaited, found) == 0; });
+                  [&](const key_in_doubt& found) { return !std::ranges::contains(awaited, found); });
     return await_transactions(query, again, waits + 1);
   };
   return consensus::keys::wait_for_transaction(waits)

@@ -58,8 +58,7 @@ bool state_versions::differs_from_default(const packed& other) const {
   const auto schema = schema_of(other);
   if (!schema || !own_) return false;
   if (const auto common = drop_new_fields(own_->root(), default_state_.bytes, schema->root()))
-    return common->bytes != other.bytes &&
-           (common->problem.empty() || other.form.find('x') == std::string::npos);
+    return common->bytes != other.bytes && (common->problem.empty() || !other.form.contains('x'));
   const auto common = drop_new_fields(schema->root(), other.bytes, own_->root());
   return common && common->bytes != default_state_.bytes;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "partitions/partition_manager.hpp"
 
+#include <algorithm>
 #include <deque>
 
 #include "bulwark/actors/link_backlog.hpp"
@@ -268,7 +269,7 @@ class partition_manager final : public system_actor {
   /// A node that drains does not wait for the map, which cannot change while the root has no majority.
   [[nodiscard]] std::uint32_t choose_successor(std::uint32_t partition, std::uint32_t preferred) const {
     const auto candidates = census_.successors(partition, directory().self());
-    if (std::ranges::count(candidates, preferred) > 0) return preferred;
+    if (std::ranges::contains(candidates, preferred)) return preferred;
     if (candidates.empty() || context_->node.phase() != member_phase::draining) return 0;
     return candidates[partition % candidates.size()];
   }

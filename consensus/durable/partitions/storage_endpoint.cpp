@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "partitions/storage_endpoint.hpp"
 
+#include <algorithm>
+
 #include "bulwark/actors/simulated_process.hpp"
 #include "storage/actors/disk_notice.hpp"
 #include "storage/actors/storage_messages.hpp"
@@ -18,7 +20,7 @@ void note_short_disk(const partition_directory& directory, const std::vector<std
   const auto jobs = directory.count() > 0 ? directory.shards().jobs() : root_index;
   auto& notice = rows::disk_notice::of_this_node();
   notice.root_short_until = until;  // Every node has a replica of the root.
-  if (std::ranges::count(groups, directory.name_of(jobs)) > 0) notice.jobs_short_until = until;
+  if (std::ranges::contains(groups, directory.name_of(jobs))) notice.jobs_short_until = until;
 }
 
 void receive_for_storage(const partition_context& context, letter message) {

@@ -226,7 +226,7 @@ class rocks_database final : public row_database {
   /// The default options come with a cache of their own, which is empty.
   void verify_file(const std::string& name) const override {
     const auto status = rocksdb::VerifySstFileChecksum({}, {}, handle_->path() / name);
-    if (!status.ok() && std::ranges::count(list_files(), name) > 0) handle_->check(status);
+    if (!status.ok() && std::ranges::contains(list_files(), name)) handle_->check(status);
   }
 
  private:

@@ -11,7 +11,7 @@ namespace bulwark::consensus::rows {
 namespace {
 
 bool has_entry(file_layer& files, const std::filesystem::path& directory, const std::string& name) try {
-  return std::ranges::count(files.list(directory), name) > 0;
+  return std::ranges::contains(files.list(directory), name);
 } catch (const std::system_error& error) {
   if (error.code() == std::errc::no_such_file_or_directory) return false;
   throw to_log_failure(error, directory);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "one_phase_commit.hpp"
 
+#include <algorithm>
+
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/tracing.hpp"
@@ -51,7 +53,7 @@ class one_phase_commit : public std::enable_shared_from_this<one_phase_commit> {
       withdraw_all();
       return callback_(one_phase_result{unpack<decision>(offers.back().change.what.state)});
     }
-    const bool is_declined = std::ranges::count(offers, offer_kind::declined, &commit_offer::kind) > 0;
+    const bool is_declined = std::ranges::contains(offers, offer_kind::declined, &commit_offer::kind);
     consensus::keys::commit_request request{plan_.group, plan_.attempt, {}, plan_.offers_by};
     std::size_t size = 0;
     for (std::size_t index = 0; index < offers.size(); ++index) {

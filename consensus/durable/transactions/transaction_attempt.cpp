@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "transaction_attempt.hpp"
 
+#include <algorithm>
+
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -313,7 +315,7 @@ void transaction_attempt::try_one_phase() {
                         if (result->decided) return accept(*result->decided);
                         has_offers_ = true;
                         std::erase_if(participants_, [&](const auto& entry) {
-                          return std::ranges::count(result->released, entry.second.handle) > 0;
+                          return std::ranges::contains(result->released, entry.second.handle);
                         });
                         open_at_arbiter([this] { prepare(); });
                       });

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
+
 #include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/consensus/key_query.hpp"
 #include "bulwark/consensus/key_scan.hpp"
@@ -14,9 +16,9 @@ bool is_selected(const workflow_filter& filter, const workflow_record& record, s
   const auto age_ms = std::max<std::int64_t>(now_ms - record.started_ms, 0);
   return record.state != workflow_state::none &&
          (filter.kind.empty() || detail::is_job_of_kind(record.kind, filter.kind)) &&
-         (filter.states.empty() || std::ranges::count(filter.states, record.state) > 0) &&
+         (filter.states.empty() || std::ranges::contains(filter.states, record.state)) &&
          std::ranges::all_of(filter.tags,
-                             [&](const auto& tag) { return std::ranges::count(record.tags, tag) > 0; }) &&
+                             [&](const auto& tag) { return std::ranges::contains(record.tags, tag); }) &&
          age_ms >= saturated_ms(filter.older_than) &&
          (filter.newer_than == duration::zero() || age_ms < saturated_ms(filter.newer_than));
 }

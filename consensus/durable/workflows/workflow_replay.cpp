@@ -273,7 +273,7 @@ std::vector<workflows::journal_entry> workflow_replay::execute(std::vector<workf
 }
 
 void workflow_replay::throw_failures(const std::vector<journal_entry>& entries) {
-  if (std::ranges::count(entries, entry_state::cancelled, &journal_entry::state) > 0) {
+  if (std::ranges::contains(entries, entry_state::cancelled, &journal_entry::state)) {
     report_failure({});
     stop();
   }

@@ -10,7 +10,7 @@ namespace bulwark::enrolment {
 namespace {
 
 bool has_node(const std::vector<std::uint32_t>& nodes, std::uint32_t node) {
-  return std::ranges::count(nodes, node) > 0;
+  return std::ranges::contains(nodes, node);
 }
 
 controller_step submit_step(command::kind kind, std::uint32_t node) {

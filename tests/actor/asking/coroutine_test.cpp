@@ -282,7 +282,7 @@ later<int> mark_after(later<done> pause) {
   co_return std::this_thread::get_id() == first_thread ? -1 : thread_mark;
 }
 
-// An actor may continue on another thread. The optimizer of clang 14 assumes that it does not.
+// An actor may continue on another thread. The optimizers of some compilers assume that it does not.
 TEST_F(coroutines, it_sees_the_variables_of_the_thread_that_resumes_it) {
   later<done>::taker resume;
   int seen = 0;

@@ -10,5 +10,5 @@ target_include_directories(key_data_test PRIVATE "${PROJECT_SOURCE_DIR}/consensu
 find_package(SQLite3 QUIET)
 if(SQLite3_FOUND)
   target_sources(key_data_test PRIVATE against_sqlite_test.cpp)
-  target_link_libraries(key_data_test PRIVATE SQLite::SQLite3)
+  target_link_libraries(key_data_test PRIVATE SQLite3::SQLite3)
 endif()

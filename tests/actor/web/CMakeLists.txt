@@ -5,4 +5,3 @@ bulwark_test(web_test LABELS fast TIMEOUT 900 SLOW_CASES *_faults*
   SOURCES access_test.cpp bodies_test.cpp client_test.cpp cluster_client_test.cpp configured_parts_test.cpp coroutines_test.cpp
     late_exceptions_test.cpp logins_test.cpp rest_test.cpp routing_test.cpp topics_test.cpp tracing_test.cpp transfers_test.cpp types_test.cpp
   PCH <caf/all.hpp>)
-bulwark_test_coroutines(web_test)

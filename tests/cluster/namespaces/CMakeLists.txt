@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Five nodes, each in a network namespace of its own: faults of the network and of hosts as the kernel has them.
 add_library(bulwark_island_history STATIC fault_report.cpp island_event.cpp island_history.cpp)
-target_compile_features(bulwark_island_history PUBLIC cxx_std_20)
+target_compile_features(bulwark_island_history PUBLIC cxx_std_23)
 target_include_directories(bulwark_island_history PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(bulwark_island_history PUBLIC bulwark::supervision_core)
 

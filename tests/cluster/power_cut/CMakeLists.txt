@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # A disk that loses power under real processes: a library to be preloaded, and the tests' side of it.
 add_library(bulwark_power_cut_shim MODULE shim.cpp shim_disk.cpp)
-target_compile_features(bulwark_power_cut_shim PRIVATE cxx_std_20)
+target_compile_features(bulwark_power_cut_shim PRIVATE cxx_std_23)
 target_link_libraries(bulwark_power_cut_shim PRIVATE ${CMAKE_DL_LIBS})
 
 add_library(bulwark_power_cut STATIC cut_power.cpp failing_disk.cpp journal_reader.cpp)
-target_compile_features(bulwark_power_cut PUBLIC cxx_std_20)
+target_compile_features(bulwark_power_cut PUBLIC cxx_std_23)
 target_include_directories(bulwark_power_cut PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 bulwark_test_paths(bulwark_power_cut POWER_CUT_SHIM "$<TARGET_FILE:bulwark_power_cut_shim>")
 add_dependencies(bulwark_power_cut bulwark_power_cut_shim)

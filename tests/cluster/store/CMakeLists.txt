@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 add_library(bulwark_preemption_shim MODULE preemption_shim.cpp)
-target_compile_features(bulwark_preemption_shim PRIVATE cxx_std_20)
+target_compile_features(bulwark_preemption_shim PRIVATE cxx_std_23)
 target_link_libraries(bulwark_preemption_shim PRIVATE ${CMAKE_DL_LIBS})
 bulwark_tests_need(bulwark_preemption_shim)
 

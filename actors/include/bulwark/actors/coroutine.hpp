@@ -13,13 +13,12 @@
 #include "bulwark/actors/later.hpp"
 
 #ifndef BULWARK_HAS_COROUTINES
-/// This is 1 if a function that returns a later<> may use `co_await`. That is so with GCC 13 and 14, and
-/// with clang 16 and 19. To use another compiler, define it as 1, and run bulwark's tests of coroutines under
-/// the sanitizers.
+/// This is 1 if a function that returns a later<> may use `co_await`. That is so with GCC 16 and clang 22. To
+/// use another compiler, define it as 1, and run bulwark's tests of coroutines under the sanitizers.
 #if defined(__clang__)
-#define BULWARK_HAS_COROUTINES (__clang_major__ == 16 || __clang_major__ == 19)
+#define BULWARK_HAS_COROUTINES (__clang_major__ == 22)
 #else
-#define BULWARK_HAS_COROUTINES (__GNUC__ == 13 || __GNUC__ == 14)
+#define BULWARK_HAS_COROUTINES (__GNUC__ == 16)
 #endif
 #endif
 
@@ -128,8 +127,8 @@ consteval bool are_safe_in_coroutine() {
 template <class T, class... Parameters>
 struct std::coroutine_traits<bulwark::later<T>, Parameters...> {
   static_assert(BULWARK_HAS_COROUTINES || sizeof(T) == 0,
-                "co_await is disabled for this compiler: GCC 12 miscompiles coroutines, and others are "
-                "untested. Use GCC 13 or 14, or clang 16 or 19, or chain the steps with then()");
+                "co_await is disabled for this compiler, because some compilers miscompile coroutines and "
+                "this one is untested. Use GCC 16 or clang 22, or chain the steps with then()");
   static_assert(bulwark::detail::are_safe_in_coroutine<Parameters...>(),
                 "a coroutine outlives its caller, so a reference parameter would dangle, and so would a "
                 "view: take each parameter by value or by pointer, and do not use a member function");

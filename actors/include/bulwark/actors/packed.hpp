@@ -104,7 +104,7 @@ template <class... Parameters>
 std::function<later<packed>(Parameters...)> with_packed_result(
     const shared_function<untyped_task(Parameters...)>& function, untyped_task::conversion pack_value);
 
-// The static analyzer of clang 14 reports a leak wherever this result becomes a field of an aggregate.
+// The static analyzer of clang reports a leak wherever this result becomes a field of an aggregate.
 #ifndef __clang_analyzer__
 template <class... Parameters>
 std::function<later<packed>(Parameters...)> with_packed_result(

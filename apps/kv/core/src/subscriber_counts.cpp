@@ -50,7 +50,7 @@ std::uint64_t subscriber_counts::shared_revision() const {
 }
 
 void subscriber_counts::set_peers(const std::vector<std::uint32_t>& peers) {
-  std::erase_if(outgoing_, [&](const auto& entry) { return std::ranges::count(peers, entry.first) == 0; });
+  std::erase_if(outgoing_, [&](const auto& entry) { return !std::ranges::contains(peers, entry.first); });
   for (const auto peer : peers) outgoing_.try_emplace(peer);
 }
 

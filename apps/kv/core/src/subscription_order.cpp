@@ -17,8 +17,7 @@ bool may_publish(const command_spec& spec, const store_settings& settings) {
 bool looks_like_subscription(std::string_view input) {
   constexpr std::size_t name_end_max = 256;
   const auto start = input.substr(0, name_end_max);
-  return start.find("SUBSCRIBE") != std::string_view::npos ||
-         start.find("subscribe") != std::string_view::npos;
+  return start.contains("SUBSCRIBE") || start.contains("subscribe");
 }
 
 void subscription_order::received(std::size_t bytes, ticket opened) {

@@ -75,7 +75,7 @@ std::optional<point_name> point_name::parse(std::string_view object) {
 
 void archive_head::add(const restore_point& point) {
   for (const auto& [group, position] : point.groups)
-    if (std::ranges::count(bases, position.base.id, &base_adoption::id) == 0)
+    if (!std::ranges::contains(bases, position.base.id, &base_adoption::id))
       bases.push_back({group, position.base.slot, position.base.id, point.name, point.uptime_ms});
   newest = point;
 }

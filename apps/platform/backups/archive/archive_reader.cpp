@@ -92,7 +92,7 @@ void archive_reader::check(const restore_point& point) {
 }
 
 bool archive_reader::is_affected(const point_name& name, const bad_object& fault) try {
-  return std::ranges::count(objects_of(read_point(store_, name)), fault.name) > 0;
+  return std::ranges::contains(objects_of(read_point(store_, name)), fault.name);
 } catch (const bad_object&) {
   return true;
 }

@@ -19,7 +19,7 @@ constexpr duration log_poll_period = std::chrono::milliseconds{50}, log_wait_max
 bool take_slot_with(std::string_view& slots, const std::string& mark) {
   const auto commands = consensus::take_logged_slot(slots);
   if (!commands) throw source_error{"a node has sent an incomplete piece of its log"};
-  return std::ranges::count(*commands, mark) > 0;
+  return std::ranges::contains(*commands, mark);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "backup_operations.hpp"
 
+#include <algorithm>
 #include <thread>
 
 #include "admin/backup_file.hpp"
@@ -42,7 +43,7 @@ backup_settings settings_in(const json& request, const backup_state& state) {
   settings.damage = state.settings.damage;
   settings.since_ms = state.settings.is_on ? state.settings.since_ms : settings.since_ms;
   for (const auto& earlier : state.settings.archive.key_files)
-    if (files.size() < 3 && std::ranges::count(files, earlier) == 0) files.push_back(earlier);
+    if (files.size() < 3 && !std::ranges::contains(files, earlier)) files.push_back(earlier);
   return settings;
 }
 

@@ -26,7 +26,7 @@ class directory_store final : public object_store {
   void put(const std::string& name, const std::string& content) override {
     const auto draft = root_ / "unfinished" / (draft_prefix + draw_secret().substr(0, 16)),
                target = root_ / name;
-    const bool needs_head = name.find('/') != std::string::npos;
+    const bool needs_head = name.contains('/');
     try {
       if (needs_head) require_head();
       create_folder("unfinished");

@@ -165,7 +165,7 @@ class s3_store final : public object_store {
   /// Amazon wants the bucket in the host name, unless that would not match its certificate.
   [[nodiscard]] outgoing_request address_and_sign(s3_request request, const s3_credentials& credentials,
                                                   duration timeout) const {
-    const bool is_in_host = endpoint_.empty() && bucket_.find('.') == std::string::npos;
+    const bool is_in_host = endpoint_.empty() && !bucket_.contains('.');
     const auto amazon = "https://" + (is_in_host ? bucket_ + '.' : "") + "s3." + region_ + ".amazonaws.com";
     request.path =
         is_in_host ? '/' + request.path : '/' + bucket_ + (request.path.empty() ? "" : "/") + request.path;

@@ -53,7 +53,7 @@ std::string format_request(const outgoing_request& request, const parsed_url& ur
 /// Throws std::runtime_error.
 void decompress(incoming_response& response, std::size_t bytes_max) {
   const auto coding = ascii_lowercase(response.headers.value_of("Content-Encoding"));
-  if (response.body.empty() || coding.find("gzip") == std::string::npos) return;
+  if (response.body.empty() || !coding.contains("gzip")) return;
   if (coding != "gzip" && coding != "x-gzip") throw std::runtime_error{"it is compressed more than once"};
   response.body = gunzip(response.body, bytes_max);
   std::erase_if(response.headers, [](const auto& header) {
@@ -128,7 +128,7 @@ class http_exchange : public std::enable_shared_from_this<http_exchange> {
     stream_->socket.set_option(net::tcp::no_delay{true}, error);
     if (!url_.uses_tls) return write();
     if (!pool_->proxy) return begin_tls();
-    const bool is_ipv6 = url_.host.find(':') != std::string::npos;
+    const bool is_ipv6 = url_.host.contains(':');
     const auto address = (is_ipv6 ? '[' + url_.host + ']' : url_.host) + ':' + url_.port;
     tunnel_request_ =
         format_header("CONNECT", address, {{"Host", address}}, pool_->options.proxy_authorization);

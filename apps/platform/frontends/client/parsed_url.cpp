@@ -16,10 +16,10 @@ namespace {
 bool has_escaped_dot_segment(std::string_view target) {
   for (auto path = take_until(target, '?'); !path.empty();) {
     const auto segment = take_until(path, '/');
-    if (segment.find('%') == std::string_view::npos) continue;
+    if (!segment.contains('%')) continue;
     auto decoded = '/' + percent_decode(segment, false) + '/';
     std::ranges::replace(decoded, '\\', '/');
-    if (decoded.find("/./") != std::string::npos || decoded.find("/../") != std::string::npos) return true;
+    if (decoded.contains("/./") || decoded.contains("/../")) return true;
   }
   return false;
 }
@@ -45,8 +45,7 @@ parsed_url::parsed_url(std::string_view url) {
   if (!target.starts_with('/')) target.insert(0, 1, '/');
   require(!has_escaped_dot_segment(target),
           "has an escaped \".\" or \"..\" in its path, which would name another path");
-  require(address.find('@') == std::string_view::npos,
-          "contains credentials; send an Authorization header instead");
+  require(!address.contains('@'), "contains credentials; send an Authorization header instead");
   if (address.starts_with('[')) {
     host = take_until(address, ']').substr(1);
     require(take_until(address, ':').empty(), "has an invalid IPv6 address");

@@ -59,7 +59,7 @@ void drop_blank_defaults(json_value& message, const json_value& defaults) {
 }
 
 void add_parameter(std::string& url, const std::string& name, const std::string& value) {
-  url += url.find('?') == std::string::npos ? '?' : '&';
+  url += url.contains('?') ? '&' : '?';
   url += percent_encode(name, is_unreserved) + '=' + percent_encode(value, is_unreserved);
 }
 

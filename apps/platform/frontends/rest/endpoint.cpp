@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
+
 #include "bulwark/actors/error_marks.hpp"
 #include "bulwark/parts/rest.hpp"
 #include "field_binding.hpp"
@@ -108,8 +110,7 @@ std::string request::expand(std::string_view pattern) const {
   while (!pattern.empty()) {
     const std::string name{fronts::take_until(pattern, '}')};
     const auto& value = name == "identity" ? identity : path.at(name);
-    if (!is_single && value.find('/') != std::string::npos)
-      throw json_mismatch{name, "it must not contain a slash"};
+    if (!is_single && value.contains('/')) throw json_mismatch{name, "it must not contain a slash"};
     text.append(value).append(fronts::take_until(pattern, '{'));
   }
   return text;
@@ -178,7 +179,7 @@ void endpoint::check_placeholders(const http_route& route, const field_sources& 
   const auto in_path = fronts::placeholders_in(route.path);
   const auto in_receiver = fronts::placeholders_in(definition_.receiver.value_or(""));
   for (const auto& name : in_receiver)
-    if (name != "identity" && std::ranges::count(in_path, name) == 0)
+    if (name != "identity" && !std::ranges::contains(in_path, name))
       throw std::invalid_argument{"its path lacks {" + name + '}'};
   for (const auto& name : in_path) {
     if (name == "identity" || std::ranges::count(in_path, name) > 1)
@@ -210,8 +211,8 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
   route.access = {.resource = definition_.resource, .key_pattern = definition_.receiver.value_or("")};
   for (const auto& [field, source] : sources_)
     if (source.location == "identity") route.access.identity_fields.push_back(field);
-  runner->needs_identity = route.access.key_pattern.find("{identity}") != std::string::npos ||
-                           !route.access.identity_fields.empty();
+  runner->needs_identity =
+      route.access.key_pattern.contains("{identity}") || !route.access.identity_fields.empty();
   if (runner->needs_identity && is_anonymous_)
     throw std::invalid_argument{"it is anonymous, but uses the caller's identity"};
   route.answer_schema = definition_.answer_schema();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "field_binding.hpp"
 
+#include <algorithm>
 #include <boost/algorithm/string/join.hpp>
 
 #include "frontends/url_text.hpp"
@@ -89,7 +90,7 @@ field_sources plan_binding(field_sources sources, const json_value& message_sche
   const auto placeholders = fronts::placeholders_in(route.path);
   json_value::object body_fields;
   for (const auto& [field, schema] : std::get<json_value::object>(properties->is)) {
-    if (std::ranges::count(placeholders, field) > 0)
+    if (std::ranges::contains(placeholders, field))
       sources.try_emplace(field, http_parameter{field, "path", {}});
     if (!has_body) sources.try_emplace(field, http_parameter{field, "query", {}});
     if (!sources.contains(field)) {

@@ -36,8 +36,7 @@ struct byte_range {
 /// Returns nothing unless the field is a single valid range. It may begin beyond the file, which is not
 /// empty.
 std::optional<byte_range> parse_range(std::string_view field, std::size_t size) {
-  if (fronts::ascii_lowercase(take_until(field, '=')) != "bytes" || field.find('-') == std::string_view::npos)
-    return std::nullopt;
+  if (fronts::ascii_lowercase(take_until(field, '=')) != "bytes" || !field.contains('-')) return std::nullopt;
   const auto first_text = trim_blanks(take_until(field, '-'));
   const auto first = byte_position(first_text), last = byte_position(field);
   if (first_text.empty() && last) return byte_range{size - std::min(*last, size), size - 1};

@@ -32,8 +32,8 @@ constexpr std::array<std::string_view, 4> attached_types{"application/json", "ap
 http_headers download_headers(const key_file& found) {
   auto type = fronts::ascii_lowercase(
       fronts::trim_blanks(std::string_view{found.content_type}.substr(0, found.content_type.find(';'))));
-  const bool is_inline = std::ranges::count(inline_types, type) > 0;
-  if (!is_inline && std::ranges::count(attached_types, type) == 0) type = "application/octet-stream";
+  const bool is_inline = std::ranges::contains(inline_types, type);
+  if (!is_inline && !std::ranges::contains(attached_types, type)) type = "application/octet-stream";
   if (type.starts_with("text/")) {
     const auto charset = fronts::percent_encode(header_parameter(found.content_type, "charset").value_or(""),
                                                 fronts::is_unreserved);
@@ -177,7 +177,7 @@ later<http_answer> erase_file(const key_files& stored, const request& call) {
 }  // namespace
 
 endpoint file(const std::string& pattern, const std::string& service_name, const std::string& key) {
-  const bool has_name = pattern.find("{name}") != std::string::npos;
+  const bool has_name = pattern.contains("{name}");
   endpoint::definition defined{.pattern = pattern,
                                .make_handler = {},
                                .receiver = key,

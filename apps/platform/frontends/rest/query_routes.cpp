@@ -26,8 +26,8 @@ json_value query_parameters(const internal::query_route& route) {
     const auto located = consensus::keys::resolve_field(*route.state, field);
     for (const auto& [suffix, compares] : comparison_suffixes)
       parameters.push_back({field.name + std::string{suffix}, json_schema<std::string>()});
-    if (std::ranges::count(located.steps, consensus::keys::step_kind::optional,
-                           &consensus::keys::field_step::kind) > 0)
+    if (std::ranges::contains(located.steps, consensus::keys::step_kind::optional,
+                              &consensus::keys::field_step::kind))
       parameters.push_back({field.name + ".is_null", json_schema<bool>()});
   }
   if (route.respond)

@@ -86,7 +86,7 @@ http_call parse_call(const http_request& request, const http_route& route,
   if (takes_json && !request.body.empty()) call.body = read_body(request, route.request_schema);
   if (route.respond) std::tie(call.target, call.raw_body) = std::tie(request.target, request.body);
   for (auto& [name, value] : parse_query(request.target)) {
-    const bool is_declared = std::ranges::count(route.query_names, name) > 0;
+    const bool is_declared = std::ranges::contains(route.query_names, name);
     if (!is_declared && !route.accepts_any_query) throw json_mismatch{name, "there is no such parameter"};
     if (is_declared && call.query.contains(name) && !takes_list(route, name))
       throw json_mismatch{name, "this parameter occurs more than once"};

@@ -41,7 +41,7 @@ void prepare_calls(http_route& route, const std::function<caf::error(http_call&)
 void scope_keys_to_caller(http_route& route, const services& names, const std::string& pattern) {
   const bool is_job =
       route.access.resource.starts_with("/jobs/");  // Its routes look at the scope themselves.
-  if (!is_job && route.path.find("{key}") == std::string::npos)
+  if (!is_job && !route.path.contains("{key}"))
     throw std::invalid_argument{route.path + " has no key for for_caller(); use identity_in() or allow_if()"};
   auto placeholders = fronts::placeholders_in(pattern);
   const bool uses_key = std::erase(placeholders, "key") > 0;
@@ -78,7 +78,7 @@ bool fill_with_identity(http_route& route, const std::string& field) {
                 [&](const json_member& member) { return member.name == field; });
   route.access.identity_fields.push_back(field);
   // Only the key could still name something of another user.
-  if (route.path.find("{key}") == std::string::npos) mark_as_shared(route);
+  if (!route.path.contains("{key}")) mark_as_shared(route);
   return true;
 }
 

@@ -17,7 +17,7 @@ constexpr std::size_t scope_digits = 32;
 /// Holds what the REST routes of one resource tie to the caller.
 struct ownership_rules {
   [[nodiscard]] bool allow(const http_call& call) const {
-    if (forbids_slashes && call.identity.find('/') != std::string::npos) return false;
+    if (forbids_slashes && call.identity.contains('/')) return false;
     const auto names_another_user = [&](const std::string& field) {
       const auto* value = detail::find_member(call.body, field);
       return value && detail::key_text_of(*value) != call.identity;
@@ -75,7 +75,7 @@ void share_ownership_rules(std::vector<http_route>& routes) {
   std::map<std::string, ownership_rules> by_resource;
   for (const auto& route : routes) {
     const auto& access = route.access;
-    if (access.key_pattern.find("{identity}") != std::string::npos)
+    if (access.key_pattern.contains("{identity}"))
       by_resource[access.resource].key_patterns.insert(access.key_pattern);
     for (const auto& field : access.identity_fields) by_resource[access.resource].fields.insert(field);
   }

@@ -26,7 +26,7 @@ path_pattern::path_pattern(std::string_view pattern)
     pattern.remove_prefix(1);
     auto text = pattern.substr(0, pattern.find('/'));
     pattern.remove_prefix(text.size());
-    segment parsed{std::string{text}, text.find('{') == std::string_view::npos};
+    segment parsed{std::string{text}, !text.contains('{')};
     parsed.prefix = percent_decode(take_until(text, '{'), false);
     auto name = take_until(text, '}');
     parsed.name = take_until(name, '.');

@@ -53,9 +53,7 @@ route_table::match route_table::find_first(std::string_view method, url_path pat
 route_table::match route_table::find(std::string_view method, url_path path) const {
   auto result = find_first(method, std::move(path));
   if (!result.found || !result.found->pattern.has_rest()) return result;
-  const auto has_slash = [](const path_segment& segment) {
-    return segment.text.find('/') != std::string::npos;
-  };
+  const auto has_slash = [](const path_segment& segment) { return segment.text.contains('/'); };
   if (std::ranges::none_of(result.path, has_slash)) return result;
   const auto& pattern = result.found->pattern;
   const auto plain = find_first(method, split_at_encoded_slashes(result.path, pattern.size() - 1));

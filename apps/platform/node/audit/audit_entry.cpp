@@ -18,7 +18,7 @@ using nlohmann::json;
 constexpr std::size_t audit_text_bytes_max = 300;
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::count(words, word) > 0;
+  return std::ranges::contains(words, word);
 }
 
 void copy_fields(audit_entry& entry, const json& request, std::initializer_list<const char*> names) {

@@ -62,7 +62,7 @@ std::string bytes_of_struct(const form_part& part, const json_value& json) {
   std::vector<std::string> names;
   for (std::size_t index = 0; index < part.parts.size(); ++index) names.push_back(name_of(index));
   for (const auto& member : members)
-    if (std::ranges::count(names, member.name) == 0)
+    if (!std::ranges::contains(names, member.name))
       throw json_mismatch{member.name, "there is no such field"};
   std::string bytes;
   for (std::size_t index = 0; index < names.size(); ++index) {

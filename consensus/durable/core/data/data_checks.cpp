@@ -110,7 +110,7 @@ class row_check {
     if (!migration::contains(query_.shards, row.shard)) return;
     ++result_.checked;
     const auto& stored = record_of(row.key);
-    if (std::ranges::count(stored.entries, index_entry{std::string{row.entry}, row.state}) == 0)
+    if (!std::ranges::contains(stored.entries, index_entry{std::string{row.entry}, row.state}))
       report(row.key, "an index has an entry that its record lacks");
   }
 

@@ -145,7 +145,7 @@ indexed_field locate_field(const form_part& state, std::string_view stored_name)
 }
 
 bool is_list(const indexed_field& field) {
-  return std::ranges::count(field.steps, step_kind::list, &field_step::kind) > 0;
+  return std::ranges::contains(field.steps, step_kind::list, &field_step::kind);
 }
 
 bool has_same_encoding(const indexed_field& left, const indexed_field& right) {

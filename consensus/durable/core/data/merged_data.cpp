@@ -15,7 +15,7 @@ void append_all(std::vector<Item>& target, const std::vector<Item>& source) {
 
 void add_missing_schemas(std::vector<std::string>& target, const std::vector<std::string>& source) {
   for (const auto& schema : source)
-    if (std::ranges::count(target, schema) == 0) target.push_back(schema);
+    if (!std::ranges::contains(target, schema)) target.push_back(schema);
 }
 
 /// The page ends where the first table has stopped, because that table's later entries are missing.

@@ -95,7 +95,7 @@ std::string missing_index_text(const needed_fields& needs, std::string_view stat
   std::string arguments;
   const auto add = [&](const indexed_field& field) {
     if (!arguments.empty()) arguments += ", ";
-    const bool is_nested = field.name.find('.') != std::string::npos;
+    const bool is_nested = field.name.contains('.');
     arguments += is_nested ? '"' + field.name + '"' : '&' + std::string{state_name} + "::" + field.name;
   };
   for (const auto* condition : needs.equal) add(condition->field);

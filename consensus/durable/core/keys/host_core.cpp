@@ -208,7 +208,7 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
 
 void host_core::release(std::uint32_t shard) {
   if (parts_.shards.releasing_since(shard)) return;
-  if (std::ranges::count(parts_.actors.in_phase(actor_phase::stuck), shard, &key_activation::shard) > 0)
+  if (std::ranges::contains(parts_.actors.in_phase(actor_phase::stuck), shard, &key_activation::shard))
     return;
   parts_.shards.begin_release(shard, context_.now());
   parts_.reminders.forget_shard(shard);

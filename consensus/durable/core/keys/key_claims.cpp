@@ -13,7 +13,7 @@ namespace {
 constexpr duration claim_retry_max = std::chrono::milliseconds{100};
 
 void erase_listed(std::vector<std::string>& entries, const std::vector<std::string>& listed) {
-  std::erase_if(entries, [&](const std::string& entry) { return std::ranges::count(listed, entry) > 0; });
+  std::erase_if(entries, [&](const std::string& entry) { return std::ranges::contains(listed, entry); });
 }
 
 std::uint64_t claiming_attempt_of(const key_activation& activation) {
@@ -48,7 +48,7 @@ std::vector<std::string> key_claims::new_entries(const record_indexer& indexer,
 void key_claims::forget_lost_grants(key_activation& activation) {
   if (!activation.claim.state_) return;
   std::erase_if(activation.claim.state_->granted, [&](const std::string& entry) {
-    return std::ranges::count(activation.stored().extension().claims, entry) == 0;
+    return !std::ranges::contains(activation.stored().extension().claims, entry);
   });
 }
 

@@ -66,7 +66,7 @@ void key_reminders::choose_suspect(view& reply, bool may_isolate) const {
   reply.has_suspects = !suspects_.empty();
   if (!may_isolate || suspects_.empty()) return;
   const auto& current = context_.table.isolated_key;
-  reply.isolated_key = std::ranges::count(suspects_, current) > 0 ? current : suspects_.front();
+  reply.isolated_key = std::ranges::contains(suspects_, current) ? current : suspects_.front();
 }
 
 std::optional<std::string> key_reminders::begin(key_activation& activation) {

@@ -36,7 +36,7 @@ void key_upkeep::on_elements(key_activation& activation, std::uint64_t question,
   // After a failure, the next search for timers finds the key again.
   const auto& waiting = activation.queue.waiting();
   if (!page || page->collections.empty() || waiting.empty() || waiting.front()->number != slot.request_ ||
-      std::ranges::count(activation.stored().extension().collections, page->collections.front()) == 0)
+      !std::ranges::contains(activation.stored().extension().collections, page->collections.front()))
     return;
   auto stored = activation.stored();
   keep_up(stored, *page, expiry_time_ms());

@@ -37,8 +37,8 @@ bool turn_checks::has_turn(key_activation& activation) {
 std::string turn_checks::check_index_limits(const key_activation& activation,
                                             const std::vector<index_problem>& problems) const {
   for (const auto& problem : problems)
-    if (std::ranges::count(context_.indexer.list(activation.stored().state).problems, problem.index,
-                           &index_problem::index) == 0)
+    if (!std::ranges::contains(context_.indexer.list(activation.stored().state).problems, problem.index,
+                               &index_problem::index))
       return problem.text;
   return {};
 }

@@ -13,7 +13,7 @@ void arbiter::open(std::uint64_t number) {
 
 bool arbiter::decide(const decision& proposal) {
   if (decision_.is_made()) return false;
-  if (proposal.token != token_ || std::ranges::count(open_attempts_, proposal.number) == 0) return false;
+  if (proposal.token != token_ || !std::ranges::contains(open_attempts_, proposal.number)) return false;
   decision_ = proposal;
   return true;
 }

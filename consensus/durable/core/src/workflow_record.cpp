@@ -119,7 +119,7 @@ bool ends_with_timeout(const workflow_record& record) {
 
 bool ends_with_failure(const workflow_record& record) {
   return ends_with_timeout(record) ||
-         std::ranges::count(last_group(record), entry_state::failed, &journal_entry::state) > 0;
+         std::ranges::contains(last_group(record), entry_state::failed, &journal_entry::state);
 }
 
 std::string shortened(std::string problem) {
@@ -134,7 +134,7 @@ bool has_internal_problem(const workflow_record& record) {
   const auto is_quoted = [&](const journal_entry& entry) {
     constexpr std::size_t compared_bytes = 16;  // The quotation may have been shortened.
     return entry.is_problem_internal && !entry.problem.empty() &&
-           record.problem.find(entry.problem.substr(0, compared_bytes)) != std::string::npos;
+           record.problem.contains(entry.problem.substr(0, compared_bytes));
   };
   return !record.problem.empty() &&
          (record.is_problem_internal || std::ranges::any_of(record.journal, is_quoted));

@@ -106,7 +106,7 @@ void earlier_rules::choose_suspect() {
   if (command_.may_isolate) suspects = due(timer_list::suspects, command_.host.id, command_.now_ms);
   if (suspects.empty())
     isolated_key.clear();
-  else if (std::ranges::count(suspects, isolated_key) == 0)
+  else if (!std::ranges::contains(suspects, isolated_key))
     isolated_key = suspects.front();
 }
 

@@ -80,7 +80,7 @@ const key_extension& kept_key::extension() const {
 }
 
 void default_history::add(const packed& state) {
-  if (state.form.empty() || std::ranges::count(states, state) > 0) return;
+  if (state.form.empty() || std::ranges::contains(states, state)) return;
   auto total = state.size();
   for (const auto& known : states) total += overhead_bytes + known.size();
   if (total <= states_bytes_max) states.push_back(state);

@@ -22,7 +22,7 @@ void shift_expiry(std::int64_t& expires_ms, std::int64_t offset_ms) {
 std::vector<std::uint32_t> adopt_defaults(std::vector<packed>& own, const std::vector<packed>& others) {
   std::vector<std::uint32_t> versions{0};
   for (const auto& state : others) {
-    if (std::ranges::count(own, state) == 0) own.push_back(state);
+    if (!std::ranges::contains(own, state)) own.push_back(state);
     versions.push_back(static_cast<std::uint32_t>(std::ranges::find(own, state) - own.begin()) + 1);
   }
   return versions;

@@ -76,9 +76,9 @@ std::string set_events(store_settings& into, std::string wanted) {
   const auto letters = std::string{events_of_letter_a} + "nKEm";
   if (wanted.find_first_not_of(letters + 'A') != std::string::npos)
     return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
-  if (wanted.find('A') != std::string::npos) wanted += events_of_letter_a;
+  if (wanted.contains('A')) wanted += events_of_letter_a;
   into.keyspace_events = letters;
-  std::erase_if(into.keyspace_events, [&](char letter) { return wanted.find(letter) == std::string::npos; });
+  std::erase_if(into.keyspace_events, [&](char letter) { return !wanted.contains(letter); });
   return {};
 }
 

@@ -18,7 +18,7 @@ const collection& elements_of_kind(const record* found, value_kind kind) {
 }
 
 bool is_event_enabled(const execution& run, char letter) {
-  return run.state.settings->keyspace_events.find(letter) != std::string::npos;
+  return run.state.settings->keyspace_events.contains(letter);
 }
 
 /// Returns whether storing the arguments could exceed the budget. A collection may store each of them twice.

@@ -136,8 +136,7 @@ class store_host final : public script_host {
 
 std::string read_heading(std::string_view code, bool is_library, script_heading& into) {
   if (!(into.is_present = code.starts_with("#!"))) return is_library ? "ERR Missing library metadata" : "";
-  if (code.find('\n') == std::string_view::npos)
-    return is_library ? "ERR Invalid library metadata" : "ERR Invalid script shebang";
+  if (!code.contains('\n')) return is_library ? "ERR Invalid library metadata" : "ERR Invalid script shebang";
   const auto words = split(code.substr(0, code.find('\n')), " \t\r");
   if (!equal_ignoring_case(words[0], "#!lua"))
     return is_library ? "ERR Engine '" + quotable(words[0].substr(2)) + "' not found"

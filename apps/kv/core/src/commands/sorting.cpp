@@ -38,7 +38,7 @@ sort_options sort_options_in(const execution& run, option_reader words, bool may
       options.target = words.next();
     } else if (words.accept("by", 1)) {
       const auto pattern = words.next();
-      if (pattern.find('*') == std::string_view::npos)
+      if (!pattern.contains('*'))
         options.keeps_order = true;
       else
         options.weights = permitted_pattern(run, pattern, "BY");

@@ -56,7 +56,7 @@ void set_user(execution& run, arguments_view arguments, reply_builder& reply) {
 }
 
 void delete_users(execution& run, arguments_view names, reply_builder& reply) {
-  if (std::ranges::count(names, default_user) > 0)
+  if (std::ranges::contains(names, default_user))
     return reply.error("ERR The 'default' user cannot be removed");
   std::size_t count = 0;
   run.change_settings([&](store_settings& settings) {

@@ -123,7 +123,7 @@ std::string_view id_in_description(std::string_view line) {
 }
 
 std::string_view type_in_description(std::string_view line) {
-  return line.find(" sub=0 psub=0 ssub=0 ") == std::string_view::npos ? "pubsub" : "normal";
+  return line.contains(" sub=0 psub=0 ssub=0 ") ? "normal" : "pubsub";
 }
 
 void list_clients(local_call& call, arguments_view arguments, reply_builder& reply) {

@@ -113,8 +113,7 @@ constexpr auto command_key_flags = std::to_array<annotation>({
 
 std::string_view annotation_in(std::span<const annotation> rows, std::string_view name) {
   for (const auto& [words, commands] : rows)
-    if (commands.find(name) != std::string_view::npos && std::ranges::count(split(commands, " "), name) > 0)
-      return words;
+    if (commands.contains(name) && std::ranges::contains(split(commands, " "), name)) return words;
   return {};
 }
 

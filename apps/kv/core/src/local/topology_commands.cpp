@@ -254,7 +254,7 @@ void announce_leader(const client_record& client, const server_view& server, con
     for (const auto event : sentinel_events) {
       const auto text =
           event == "+sdown" ? "master " + name + words(before) : name + words(before) + words(now);
-      if (std::ranges::count(client.channels, event) > 0) {
+      if (std::ranges::contains(client.channels, event)) {
         pushes.push(3);
         pushes.bulk("message");
         pushes.bulk(event);

@@ -19,7 +19,7 @@ constexpr int cursor_bits = std::countr_zero(keyspace::cursor_end);
 /// Reverses the lowest bits of a hash. In this order, the keys of one home bucket are adjacent for any number
 /// of buckets.
 std::uint64_t mirrored(std::uint64_t bits) {
-  bits = __builtin_bswap64(bits);
+  bits = std::byteswap(bits);
   bits = (bits & 0xf0f0f0f0f0f0f0f0) >> 4 | (bits & 0x0f0f0f0f0f0f0f0f) << 4;
   bits = (bits & 0xcccccccccccccccc) >> 2 | (bits & 0x3333333333333333) << 2;
   bits = (bits & 0xaaaaaaaaaaaaaaaa) >> 1 | (bits & 0x5555555555555555) << 1;

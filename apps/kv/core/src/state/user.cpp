@@ -50,7 +50,7 @@ std::string apply_hash_rule(user& account, std::string_view rule) {
     return std::erase(account.passwords, hash) > 0
                ? ""
                : "The password you are trying to remove from the user does not exist";
-  if (std::ranges::count(account.passwords, hash) == 0) account.passwords.emplace_back(hash);
+  if (!std::ranges::contains(account.passwords, hash)) account.passwords.emplace_back(hash);
   account.takes_any_password = false;
   return {};
 }
@@ -61,8 +61,8 @@ std::string apply_key_rule(user& account, std::string_view rule) {
   if (tilde == std::string_view::npos || access.empty() ||
       access.find_first_not_of("rw") != std::string::npos)
     return std::string{rule_syntax_error};
-  const user::key_rule wanted{std::string{rule.substr(tilde + 1)}, access.find('r') != std::string::npos,
-                              access.find('w') != std::string::npos};
+  const user::key_rule wanted{std::string{rule.substr(tilde + 1)}, access.contains('r'),
+                              access.contains('w')};
   auto existing = std::ranges::find(account.keys, wanted.pattern, &user::key_rule::pattern);
   if (!grants_all_keys(wanted) && std::ranges::any_of(account.keys, grants_all_keys))
     return "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any "
@@ -77,10 +77,10 @@ std::string apply_key_rule(user& account, std::string_view rule) {
 std::string apply_channel_rule(user& account, std::string_view pattern) {
   if (pattern == "*")
     account.channels.clear();
-  else if (std::ranges::count(account.channels, "*") > 0)
+  else if (std::ranges::contains(account.channels, "*"))
     return "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have "
            "any effect. Try 'resetchannels' to start with an empty list of channels";
-  if (std::ranges::count(account.channels, pattern) == 0) account.channels.emplace_back(pattern);
+  if (!std::ranges::contains(account.channels, pattern)) account.channels.emplace_back(pattern);
   return {};
 }
 
@@ -91,7 +91,7 @@ bool names_commands(std::string_view rule) {
   const auto bar = subject.find('|');
   const auto* named = find_command(subject.substr(0, bar));
   if (!named || named->has(trait::typed))
-    return absent_commands.find(' ' + std::string{subject.substr(0, bar)} + ' ') != std::string_view::npos;
+    return absent_commands.contains(' ' + std::string{subject.substr(0, bar)} + ' ');
   if (bar == std::string_view::npos) return true;
   const std::array words{subject.substr(0, bar), subject.substr(bar + 1)};
   if (named->has(trait::container)) return find_command(words) != named;
@@ -150,9 +150,7 @@ std::optional<denial> denial_by_key_flags(const user& acting, const command_spec
   auto flags = only_gets ? "RO access" : by_key.front();
   std::optional<denial> found;
   for_each_key_argument(spec, arguments, [&](std::string_view key) {
-    if (!found)
-      found = denial_of_key(acting, key, flags.find("access") != std::string_view::npos,
-                            !flags.starts_with("RO"));
+    if (!found) found = denial_of_key(acting, key, flags.contains("access"), !flags.starts_with("RO"));
     flags = by_key.back();
   });
   return found;
@@ -162,7 +160,7 @@ std::optional<denial> denial_by_key_flags(const user& acting, const command_spec
 
 bool needs_third_rules(std::string_view rule) {
   if (!rule.starts_with('+') && !rule.starts_with('-')) return false;
-  return names_of_third_rules.find(' ' + lowered(rule.substr(1)) + ' ') != std::string_view::npos;
+  return names_of_third_rules.contains(' ' + lowered(rule.substr(1)) + ' ');
 }
 
 std::string denial::text() const {
@@ -246,14 +244,14 @@ std::vector<std::string> user::rules() const {
   if (takes_any_password) result.emplace_back("nopass");
   for (const auto& hash : passwords) result.push_back('#' + hash);
   std::ranges::move(key_rules(), std::back_inserter(result));
-  if (std::ranges::count(channels, "*") == 0) result.emplace_back("resetchannels");
+  if (!std::ranges::contains(channels, "*")) result.emplace_back("resetchannels");
   for (const auto& pattern : channels) result.push_back('&' + pattern);
   std::ranges::move(command_rules(), std::back_inserter(result));
   return result;
 }
 
 bool user::takes(std::string_view password_hash) const {
-  return is_on && (takes_any_password || std::ranges::count(passwords, password_hash) > 0);
+  return is_on && (takes_any_password || std::ranges::contains(passwords, password_hash));
 }
 
 bool user::reads_all_keys() const {
