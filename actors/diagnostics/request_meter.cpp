@@ -38,6 +38,7 @@ std::vector<const request_meter*> request_meter::all() {
   auto& registry = process_local<meter_registry>();
   const std::lock_guard guard{registry.mutex};
   std::vector<const request_meter*> meters;
+  meters.reserve(registry.meters.size());
   for (const auto& [key, meter] : registry.meters) meters.push_back(&meter);
   return meters;
 }

@@ -143,7 +143,7 @@ class backup_starter {
 std::vector<child> partitioned_children(const context_ptr& context,
                                         const partitions::local_replicas& replicas) {
   auto children = replicas.children();
-  const auto add = [&](std::string id, caf::actor reference, auto spawn, auto... arguments) {
+  const auto add = [&](std::string id, caf::actor reference, auto spawn, const auto&... arguments) {
     children.push_back(member_child(
         std::move(id), std::move(reference),
         [=](caf::actor_system& system, const caf::actor&) { return spawn(system, arguments...); }));

@@ -34,8 +34,9 @@ auto fields_of(split_progress& value) {
 }
 auto fields_of(report_configuration& value) { return std::tie(value.partition, value.configuration); }
 
+// The value is a copy, because fields_of() needs an object that it may change.
 template <class Value>
-void write_value(wire_writer& out, Value value) {
+void write_value(wire_writer& out, Value value) {  // NOLINT(performance-unnecessary-value-param)
   if constexpr (std::is_same_v<Value, bool>) {
     out.put<std::uint8_t>(value);
   } else if constexpr (std::is_scalar_v<Value>) {

@@ -45,7 +45,7 @@ void place_order(const std::string& token) {
 }
 
 #if BULWARK_HAS_COROUTINES
-caf::behavior ordering(service_actor* self, caf::actor shelves, caf::actor orders) {
+caf::behavior ordering(service_actor* self, const caf::actor& shelves, const caf::actor& orders) {
   return handlers(self, [=](depot::new_order request) -> later<int> {
     const int pieces = co_await ask(shelves, 1s, depot::stock{}).reads_only().retry();
     if (pieces < request.pieces) co_return refuse(409, "the stock is too low");

@@ -56,9 +56,10 @@ using namespace std::chrono_literals;
 caf::behavior reserving(service_actor* self, const caf::actor& shelves, const caf::actor& orders) {
   return handlers(self, [=](const depot::reserve& request) {
     std::vector<later<int>> lookups;
-    // NOLINTNEXTLINE(performance-inefficient-vector-operation)
+    // NOLINTBEGIN(performance-inefficient-vector-operation)
     for (const auto& item : request.items)
       lookups.push_back(ask(shelves, 1s, depot::stock{item.name}).reads_only().retry());
+    // NOLINTEND(performance-inefficient-vector-operation)
     return when_all(lookups)
         .then([=](const std::vector<int>& counts) -> later<bool> {
           if (std::ranges::count(counts, 0) > 0) return false;

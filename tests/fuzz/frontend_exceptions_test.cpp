@@ -38,7 +38,7 @@ class throwing_connection final : public fronts::connection {
 application_part throwing_frontend(front_options options) {
   return fronts::front_part("throwing", std::make_shared<front_options>(std::move(options)),
                             [](const services&) {
-                              const auto connect = [](auto listener, auto socket) {
+                              const auto connect = [](const auto& listener, auto socket) {
                                 return std::make_shared<throwing_connection>(listener, std::move(socket));
                               };
                               return fronts::protocol{connect, {}};

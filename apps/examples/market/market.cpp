@@ -67,6 +67,7 @@ later<account> move_money(const transfer& request, const rest::request& call) {
 later<account> sum_wallets(const services& names, report) {
   return scan_keys<account>(names, "wallet", {.limit = 1000}).then([names](const scan_page<account>& page) {
     std::vector<caf::actor> wallets;
+    wallets.reserve(page.entries.size());
     for (const auto& entry : page.entries) wallets.push_back(names.keyed("wallet")[entry.key]);
     return transact_read_only(names, wallets, [wallets](const transaction& current) {
       std::vector<later<account>> balances;

@@ -64,6 +64,7 @@ later<std::int64_t> transfer(const services& names, const payment& order) {
 
 later<std::int64_t> add_up(const services& names, const total& request) {
   std::vector<caf::actor> wallets;
+  wallets.reserve(request.owners.size());
   for (const auto& owner : request.owners) wallets.push_back(names.keyed("wallet")[owner]);
   return transact_read_only(names, wallets, [wallets](const transaction& current) {
     std::vector<later<std::int64_t>> balances;

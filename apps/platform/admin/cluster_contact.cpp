@@ -240,6 +240,7 @@ std::vector<std::pair<std::string, std::string>> told_by_all(const cluster_direc
   for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, request));
   const auto answers = ask_all(questions, timeout);
   std::vector<std::pair<std::string, std::string>> responses;
+  responses.reserve(answers.size());
   for (std::size_t i = 0; i < answers.size(); ++i)
     responses.emplace_back(config.nodes[i].id, answers[i].ok() ? answers[i].line : "");
   return responses;

@@ -6,6 +6,7 @@
 #include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/own_command.hpp"
+#include "bulwark/cluster/plain_text.hpp"
 #include "command_registry.hpp"
 
 namespace bulwark::cluster {

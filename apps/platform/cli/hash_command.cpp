@@ -40,6 +40,7 @@ std::vector<node_hash> ask_hashes(const cluster_directory& directory, const clus
   if (at) request["at"] = *at;
   request["timeout_ms"] = patience.count();
   std::vector<control_question> questions;
+  questions.reserve(config.nodes.size());
   for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, compact(request)));
   const auto answers = ask_all(questions, patience);
   std::vector<node_hash> found;

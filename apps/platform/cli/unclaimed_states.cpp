@@ -21,6 +21,7 @@ class unclaimed_states {
   explicit unclaimed_states(const common_options& common)
       : common_{common}, directory_{resolve_cluster(common)}, config_{require_config(directory_)} {
     std::vector<control_question> questions;
+    questions.reserve(config_.nodes.size());
     for (const auto& node : config_.nodes)
       questions.push_back(to_node(directory_, node.id, R"({"do":"status"})"));
     const auto answers = ask_all(questions, std::max(common.timeout, status_timeout));

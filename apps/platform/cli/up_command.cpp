@@ -63,6 +63,7 @@ void make_directory(const cluster_directory& directory) {
 /// Those that are missing, or end soon.
 void provide_certificates(const cluster_directory& directory, const cluster_config& config) {
   std::vector<std::uint32_t> numbers;
+  numbers.reserve(config.nodes.size());
   for (const auto& node : config.nodes) numbers.push_back(node.number);
   try {
     make_certificates(
@@ -226,9 +227,10 @@ void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bo
     const auto append = [&forwarded, name](const std::string& value) {
       forwarded.insert(forwarded.end(), {name, value});
     };
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): the option owns the copied function
     return up.add_option_function<std::string>(name, append, help)->type_name("INT")->group(group);
   };
-  forward("--interval-ms", "Time between heartbeats");
+  forward("--interval-ms", "Time between heartbeats");  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks)
   forward("--timeout-ms", "How late a heartbeat may be before its node is considered down");
   forward("--election-timeout-ms", "How late the leader's heartbeat may be before an election starts");
   forward("--lease-ms", "Length of the lease that lets the leader read locally (default 0: no leases)");

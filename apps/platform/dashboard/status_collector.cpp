@@ -237,9 +237,11 @@ class status_collector final : public service_actor {
 
   void ask_control(json query, duration timeout, const json_callback& respond,
                    transport via = transport::socket) {
+    // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): the analyzer loses track of the copied functions
     request(options_.control, timeout, json_parcel{std::move(query), via})
         .then([respond](json_parcel& response) { respond(std::move(response.what)); },
               [respond](const caf::error& error) { respond(failure(error_sentence(error))); });
+    // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
   }
 
   void ask_admin(const char* service, const json& query, duration timeout, const json_callback& respond) {

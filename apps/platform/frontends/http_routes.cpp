@@ -246,8 +246,8 @@ later<http_answer> http_routes::answer(const http_request& request) const {
       request_tracing::span_kind::server};
   const request_tracing::scope traced{span.context()};
   auto values = pattern.values_in(match.path);
-  auto work = authenticate_and_run(route, request, std::move(values),
-                                   authenticate_ ? pattern.spell(std::move(match.path)) : "");
+  auto work =
+      authenticate_and_run(route, request, std::move(values), authenticate_ ? pattern.spell(match.path) : "");
   // A file may have the same path as a route with another method.
   if (!match.other_methods.empty())
     work = work.then([allowed = match.other_methods](const http_answer& response) {

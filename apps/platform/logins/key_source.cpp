@@ -35,7 +35,7 @@ void require_valid_provider(const identity_provider& provider) {
 
 /// Yields what `read` returns for the JSON at the URL. `read` may throw std::runtime_error.
 template <class Result, class Read>
-later<Result> read_document(const http_client& client, const std::string& url, Read read) {
+later<Result> read_document(const http_client& client, const std::string& url, const Read& read) {
   const auto parse = [read](const incoming_response& response) -> caf::expected<Result> {
     const auto unusable = [](const std::string& cause) {
       return caf::make_error(caf::sec::unexpected_response, cause);

@@ -42,13 +42,14 @@ void http_connection::write(Callback on_written) {
     if (written > 0) waits_for_client_since = std::chrono::steady_clock::now();
     return boost::asio::transfer_all()(error, written);
   };
-  boost::asio::async_write(stream_, buffers, note_progress,
-                           [this, self = shared_from_this(), on_written](error_code error, std::size_t) {
-                             if (error) return close();
-                             shared_output_ = {};
-                             shared_output_owner_.reset();
-                             on_written();
-                           });
+  boost::asio::async_write(
+      stream_, buffers, note_progress,
+      [this, self = shared_from_this(), on_written = std::move(on_written)](error_code error, std::size_t) {
+        if (error) return close();
+        shared_output_ = {};
+        shared_output_owner_.reset();
+        on_written();
+      });
 }
 
 void http_connection::start() {

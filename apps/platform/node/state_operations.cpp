@@ -46,7 +46,7 @@ void save_partitions(control_actor& self, const consensus::backup_options& optio
 
 template <class Callback>
 void ask_state(control_actor& self, const caf::actor& replica, const consensus::get_state& query,
-               duration timeout, const reply_function& reply, Callback on_state) {
+               duration timeout, const reply_function& reply, const Callback& on_state) {
   self.request(replica, timeout, query)
       .then(
           [reply, on_state](const consensus::replica_state& found) {

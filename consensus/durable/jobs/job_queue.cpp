@@ -46,7 +46,7 @@ auto ask_job_table(const caf::actor& table, Message message, bool is_repeatable 
 
 /// Returns a future that calls `make(now_ms)` each time it is started, and not before.
 template <class Make>
-auto with_start_time(const caf::actor& table, Make make) {
+auto with_start_time(const caf::actor& table, const Make& make) {
   return later<done>{done{}}.then(
       [table, make] { return make(consensus::time_of_day_ms(table->home_system())); });
 }

@@ -326,7 +326,7 @@ void key_activations::list_unfinished(const key_listing::list_keys& query) {
 }
 
 template <class Reply, class Event>
-void key_activations::query_for_core(const later<Reply>& query, duration delay, Event event) {
+void key_activations::query_for_core(const later<Reply>& query, duration delay, const Event& event) {
   const auto start = [this, query, event] {
     query.start(&host_, [this, event](caf::expected<Reply> reply) {
       defer([event, result = reply ? std::optional{std::move(*reply)} : std::nullopt] { event(result); });

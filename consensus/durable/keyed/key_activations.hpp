@@ -86,7 +86,7 @@ class key_activations final : private host_effects {
   void read_from_disk();
   /// Starts a query after the delay, and gives its result to `event`, or nothing if it fails.
   template <class Reply, class Event>
-  void query_for_core(const later<Reply>& query, duration delay, Event event);
+  void query_for_core(const later<Reply>& query, duration delay, const Event& event);
   void list_unfinished(const key_listing::list_keys& query);
   /// The result of an effect may be known at once, but must not reach the core during another event.
   void defer(std::function<void()> event) { host_.send(&host_, host_task{std::move(event)}); }

@@ -24,7 +24,7 @@ later<typename Query::answer> read_table(const caf::actor& table, const Query& q
 /// Calls `read` when the result starts. A std::invalid_argument becomes a refusal. `feature` is for the error
 /// before the upgrade is finalized.
 template <class Read>
-auto with_service(const services& names, const std::string& service, const char* feature, Read read) {
+auto with_service(const services& names, const std::string& service, const char* feature, const Read& read) {
   using result = std::invoke_result_t<const Read&, const service_table&>;
   const auto attempt = [=]() -> result {
     try {

@@ -66,7 +66,7 @@ class query_router final : public service_actor {
         return root.moved;
       });
     };
-    return later<bulwark::done>{bulwark::done{}}.then(find_moved).reads_only().then(attempt);
+    return later<bulwark::done>{bulwark::done{}}.then(find_moved).reads_only().then(std::move(attempt));
   }
 
   later<bool> ask_owner(const keys::delete_dead_reminder& command) {

@@ -52,7 +52,7 @@ class single_node {
         book_{node_.services().whereis("book").value()} {}
 
   template <class Reply, class... Args>
-  Reply ask(const caf::actor& target, Args... args) {
+  Reply ask(const caf::actor& target, const Args&... args) {
     caf::scoped_actor self{system_};
     Reply reply{};
     self->request(target, 20s, args...)

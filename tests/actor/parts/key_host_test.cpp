@@ -19,7 +19,7 @@ using key_exchange = consensus::keys::exchange;
 class key_host_test : public keyed_accounts_test {
  protected:
   template <class Message = deposit>
-  auto send(const std::string& name, Message message = {}) {
+  auto send(const std::string& name, const Message& message = {}) {
     auto reply = testkit::started(world.system(), ask(key(name), 60s, message));
     world.drain();
     return reply;

@@ -117,7 +117,7 @@ class keyed_accounts_test : public virtual_nodes<consensus::keys::replicated_tab
     return keyed_ref{shared.hosts.at(node)}[name];
   }
   template <class Message = deposit>
-  auto once(const std::string& request, Message message = {}) {
+  auto once(const std::string& request, const Message& message = {}) {
     return await(ask_once(key("k"), 30s, request, message));
   }
   int balance(const std::string& name = "k") { return await(ask(key(name), 30s, deposit{0})).value.value(); }

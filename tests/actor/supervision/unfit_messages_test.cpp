@@ -46,7 +46,7 @@ using testing::HasSubstr;
 class unfit_messages : public supervisor_fixture {
  protected:
   template <class Answer, class Request>
-  std::string problem_with(const caf::actor& target, Request request) {
+  std::string problem_with(const caf::actor& target, const Request& request) {
     const auto reply = testkit::ask<Answer>(world.system(), target, request);
     world.drain();
     if (reply->error) return error_text(*reply->error);

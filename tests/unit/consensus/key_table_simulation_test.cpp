@@ -257,6 +257,7 @@ class table_simulation {
     EXPECT_EQ(reply.has_suspects, !model_.due_keys(command.host.id, command.now_ms, true).empty());
     EXPECT_EQ(reply.isolated_key, model_.isolated[command.host.id]);
     std::vector<dead_reminder> dead;
+    dead.reserve(model_.dead.size());
     for (const auto& [id, reminder] : model_.dead) dead.push_back(reminder);
     EXPECT_EQ(table_.answer(list_dead_reminders{}).reminders, dead);
     EXPECT_EQ(reply.usage.first_dead_reminder, dead.empty() ? dead_reminder{} : dead.front());

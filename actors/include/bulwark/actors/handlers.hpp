@@ -66,7 +66,7 @@ struct kept_handler final : caf::ref_counted {
 
 template <class Handler, class Result, class... Arguments>
 auto answering(service_actor* self, Handler handler, std::function<Result(Arguments...)>*) {
-  if constexpr (is_later<Result>)
+  if constexpr (is_later<Result>)  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): see below
     return [self, kept = caf::intrusive_ptr<caf::ref_counted>{new kept_handler<Handler>{handler}, false}](
                Arguments... arguments) {
       auto& function = static_cast<kept_handler<Handler>&>(*kept).function;

@@ -60,6 +60,7 @@ std::string bytes_of_struct(const form_part& part, const json_value& json) {
                                             : std::string{part.parts[index]->field};
   };
   std::vector<std::string> names;
+  names.reserve(part.parts.size());
   for (std::size_t index = 0; index < part.parts.size(); ++index) names.push_back(name_of(index));
   for (const auto& member : members)
     if (!std::ranges::contains(names, member.name))

@@ -104,7 +104,7 @@ inline void die_with_parent(const spawn_request& request, pid_t parent) {
 [[gnu::noinline]] inline pid_t start(const spawn_request& request, char* const* argv, pid_t parent) {
   // With fork(), this thread would keep running while the child still shares its descriptors. Closing a
   // socket would then not remove it from epoll, and Asio would attribute its last events to another socket.
-  const pid_t pid = ::vfork();
+  const pid_t pid = ::vfork();  // NOLINT(bugprone-unsafe-functions)
   if (pid == 0) execute(request, argv, parent);
   return pid;
 }
