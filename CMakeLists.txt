@@ -9,8 +9,6 @@ option(BULWARK_JEMALLOC "The program takes its memory from jemalloc (docs/perfor
 option(BULWARK_CORES_ONLY "Build only the CAF-free cores and their tests (for the thread sanitizer)" OFF)
 set(BULWARK_CAF "$ENV{BULWARK_CAF}" CACHE STRING "0.17 or 1: take only this CAF. Empty: that of CMAKE_PREFIX_PATH, or else of the system")
 
-set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # bulwark has no C++ modules, and the scan would preprocess every source once more.
-
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)  # This is several times faster, and does not affect the targets of the parent project.
 endif()

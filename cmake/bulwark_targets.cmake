@@ -4,6 +4,8 @@ include_guard(GLOBAL)
 include(CheckLinkerFlag)
 include(unity_groups)
 
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # bulwark has no C++ modules. The scan would take time, and keep ccache from working.
+
 set(BULWARK_TEST_OPTIMIZATION "$<$<CONFIG:Release>:-Og>;$<$<CONFIG:Release>:-g0>" CACHE STRING "Compiler options for the sources of test programs alone")
 set(BULWARK_CORE_OPTIMIZATION "" CACHE STRING "Compiler option for the libraries without CAF, in which the long tests spend their time")
 mark_as_advanced(BULWARK_TEST_OPTIMIZATION BULWARK_CORE_OPTIMIZATION)
