@@ -78,12 +78,15 @@ spare_file segment_preparer::take() {
   if (!background_) return spare_.handle ? std::move(spare_) : make_spare(files_, spare_path(), bytes_);
   std::unique_lock lock{mutex_};
   busy_until_ = std::chrono::steady_clock::now() + busy_for;
-  // An earlier failure, such as a full disk, may have been resolved. Retry before reporting it.
-  if (phase_ == phase::failed || phase_ == phase::idle) {
+  // The cause of an earlier failure, such as a full disk, may be gone. That also holds for an attempt that is
+  // still under way. So only the failure of an attempt that began after this call is reported.
+  const auto has_no_attempt = [this] { return phase_ != phase::wanted; };
+  changed_.wait(lock, has_no_attempt);
+  if (phase_ != phase::ready) {
     phase_ = phase::wanted;
     changed_.notify_all();
+    changed_.wait(lock, has_no_attempt);
   }
-  changed_.wait(lock, [this] { return phase_ == phase::ready || phase_ == phase::failed; });
   const bool failed = phase_ == phase::failed;
   phase_ = phase::idle;
   if (failed) std::rethrow_exception(std::exchange(failure_, nullptr));

@@ -7,8 +7,11 @@
 #include <gtest/gtest.h>
 
 #include <cerrno>
+#include <future>
 #include <optional>
+#include <thread>
 
+#include "log/segment_preparer.hpp"
 #include "log_fixture.hpp"
 
 namespace bulwark::test {
@@ -27,6 +30,31 @@ std::optional<log_failure> refusal_of(log_store& log, const std::vector<group_re
   } catch (const log_failure& failure) {
     return failure;
   }
+}
+
+/// The first file fails for lack of space. It takes so long to say so that the space is back by then.
+class briefly_full_disk : public simulated_disk {
+ public:
+  std::promise<void> has_been_full;
+
+  std::unique_ptr<file> overwrite(const std::filesystem::path& path, std::uint64_t bytes) override {
+    if (!std::exchange(is_full_, false)) return simulated_disk::overwrite(path, bytes);
+    has_been_full.set_value();
+    std::this_thread::sleep_for(std::chrono::milliseconds{100});
+    throw std::system_error{ENOSPC, std::generic_category(), "write"};
+  }
+
+ private:
+  bool is_full_ = true;
+};
+
+TEST(full_disk, is_not_reported_for_a_segment_that_was_begun_before_the_space_came_back) {
+  briefly_full_disk disk;
+  segment_preparer preparer{disk, log_directory, 8192, true};
+  const auto has_been_full = disk.has_been_full.get_future();
+  preparer.prefetch();
+  has_been_full.wait();
+  EXPECT_EQ(preparer.take().handle->size(), 8192U);
 }
 
 TEST(full_disk, that_copies_on_write_refuses_appends_into_zeros_and_takes_them_once_there_is_room) {

@@ -29,7 +29,7 @@ struct power_failed : std::exception {
 /// rest, any sectors (512 B) of the contents and any leading part of the renames and removals, by the seed. A
 /// failed sync loses the dirty sectors for the medium, yet readers go on to see them: this is what Linux
 /// does. Thread-safe.
-class simulated_disk final : public consensus::file_layer {
+class simulated_disk : public consensus::file_layer {
  public:
   /// Number of the next call that can fail: all but opening for reading, reading and listing.
   [[nodiscard]] std::uint64_t calls() const;
