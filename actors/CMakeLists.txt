@@ -13,7 +13,8 @@ find_package(CAF REQUIRED COMPONENTS core io)
 unset(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL)
 if(CAF_VERSION MATCHES "^0\\.17\\." AND NOT BULWARK_CAF STREQUAL "1")
   set(BULWARK_CAF_FOUND 0.17 CACHE INTERNAL "")
-  set(caf_headers include/bulwark/actors/compat_0_17.hpp include/bulwark/actors/compat_0_17_values.hpp)
+  set(caf_headers include/bulwark/actors/compat_0_17.hpp include/bulwark/actors/compat_0_17_spawn.hpp
+    include/bulwark/actors/compat_0_17_values.hpp)
   set(caf_sources
     runtime/caf_0_17/errors.cpp
     runtime/caf_0_17/mailbox_actor.cpp

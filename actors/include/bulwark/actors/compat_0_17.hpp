@@ -336,3 +336,7 @@ using caf::inspect;  // The inspector that prints messages is in this namespace.
   BULWARK_DETAIL_MESSAGE_STORAGE(linkage, caf::exit_msg)
 
 BULWARK_DETAIL_COMMON_MESSAGE_STORAGE(extern)
+
+#ifdef _GLIBCXX_ASSERTIONS
+#include "bulwark/actors/compat_0_17_spawn.hpp"
+#endif
