@@ -36,7 +36,8 @@ counted() {
   local log status=0 bad total
   log=$(mktemp)
   "$@" 2>&1 | tee "$log" || status=1
-  read -r bad total < <(sed -nE 's/^.*tests passed, ([0-9]+) tests failed out of ([0-9]+).*$/\1 \2/p' "$log" | tail -n 1) || true
+  # ctest leaves out the number of failures if there are none.
+  read -r total bad < <(sed -nE 's/^.*tests passed(, ([0-9]+) tests? failed)? out of ([0-9]+).*$/\3 \2/p' "$log" | tail -n 1) || true
   ((${bad:-0} == 0)) || broken_tests+=$(printf '\n%s:\n' "$*" && failures_in "$log")
   rm -f "$log"
   passed=$((passed + ${total:-0} - ${bad:-0}))
