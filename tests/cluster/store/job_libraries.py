@@ -20,6 +20,7 @@ from stores import LONG_TIMEOUTS, Launched, StoreTest, main, repeating, served
 
 JOBS, KILLS_PER_HALF = 10_000, 5
 PYTHON = os.environ.get("BULWARK_JOB_PYTHON", sys.executable)
+NO_ELEMENT = (b"*-1", b"$-1", b"_")  # These are the replies to a pop that timed out, in RESP2 and RESP3.
 SCRIPTS = pathlib.Path(__file__).with_suffix("")
 
 
@@ -68,16 +69,16 @@ class Library(contextlib.AbstractContextManager):
 
 
 class BreakingRelay(socketserver.BaseRequestHandler):
-    """Breaks one connection, instead of passing on the first element that a blocking pop returns."""
+    """Breaks one connection, instead of passing on the first element that a blocking pop or move returns."""
 
     def handle(self):
         with socket.create_connection(("127.0.0.1", self.server.target)) as upstream, contextlib.suppress(OSError):
             is_popping = False
             while data := (source := select.select([self.request, upstream], [], [])[0][0]).recv(65536):
                 if source is self.request:
-                    is_popping = b"BRPOP" in data.upper() or b"BLPOP" in data.upper()
+                    is_popping = any(command in data.upper() for command in (b"BRPOP", b"BLPOP", b"BLMOVE"))
                     upstream.sendall(data)
-                elif is_popping and data.startswith(b"*2") and not self.server.has_broken:
+                elif is_popping and not data.startswith(NO_ELEMENT) and not self.server.has_broken:
                     self.server.has_broken = True
                     return
                 else:
@@ -131,6 +132,7 @@ class JobLibraries(StoreTest):
             library.enqueue(2)
             until(library.done, "a job has run")
             time.sleep(3)
+            self.assertTrue(relay.has_broken, "the library fetches jobs with a command that the relay does not know")
             self.assertEqual(len(library.done()), 1)
 
     def test_celery(self):
