@@ -6,6 +6,7 @@ It runs in the long tier, and needs sidekiq in PATH, bullmq and ioredis in NODE_
 import contextlib
 import os
 import pathlib
+import re
 import select
 import signal
 import socket
@@ -20,7 +21,7 @@ from stores import LONG_TIMEOUTS, Launched, StoreTest, main, repeating, served
 
 JOBS, KILLS_PER_HALF = 10_000, 5
 PYTHON = os.environ.get("BULWARK_JOB_PYTHON", sys.executable)
-NO_ELEMENT = (b"*-1", b"$-1", b"_")  # These are the replies to a pop that timed out, in RESP2 and RESP3.
+ELEMENT = re.compile(rb"\*2|\$\d")  # A pop returns a key and an element, and a move returns only the element.
 SCRIPTS = pathlib.Path(__file__).with_suffix("")
 
 
@@ -78,7 +79,7 @@ class BreakingRelay(socketserver.BaseRequestHandler):
                 if source is self.request:
                     is_popping = any(command in data.upper() for command in (b"BRPOP", b"BLPOP", b"BLMOVE"))
                     upstream.sendall(data)
-                elif is_popping and not data.startswith(NO_ELEMENT) and not self.server.has_broken:
+                elif is_popping and ELEMENT.match(data) and not self.server.has_broken:
                     self.server.has_broken = True
                     return
                 else:
