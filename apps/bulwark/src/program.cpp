@@ -204,8 +204,11 @@ int node::run_program_with(const primary_service_factory& primary, int argc, cha
   for (const std::string name : {"node", "create", "join"})
     if (std::ranges::count(app.commands, name, &program_command::name) == 0)
       helps[name] = [&app, has_store, name] { return node_help(app, has_store, name); };
-  return run_command_line(backups::with_archives({primary.store, app.states}), argc, argv, read_line, others,
-                          std::move(helps));
+  return run_command_line({.store = backups::with_archives({primary.store, app.states}),
+                           .drain_time = read_line,
+                           .helps = std::move(helps),
+                           .app_version = app.version},
+                          argc, argv, others);
 }
 
 }  // namespace bulwark

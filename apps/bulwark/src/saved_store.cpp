@@ -98,8 +98,8 @@ namespace bulwark {
 
 int run_command_line(int argc, char** argv, cluster::node_line_reader drain_time,
                      const std::vector<std::pair<std::string, std::string>>& others, command_helps helps) {
-  return run_command_line(cluster::key_value_store(), argc, argv, std::move(drain_time), others,
-                          std::move(helps));
+  return run_command_line({cluster::key_value_store(), std::move(drain_time), std::move(helps)}, argc, argv,
+                          others);
 }
 
 }  // namespace bulwark

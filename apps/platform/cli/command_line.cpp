@@ -80,12 +80,11 @@ std::string directory_for_advice(const cluster::common_options& common) {
 
 }  // namespace
 
-int run_command_line(const cluster::store_support& store, int argc, char** argv,
-                     cluster::node_line_reader drain_time,
-                     const std::vector<std::pair<std::string, std::string>>& others, command_helps helps) {
+int run_command_line(cluster::program_context program, int argc, char** argv,
+                     const std::vector<std::pair<std::string, std::string>>& others) {
   cluster::own_command();  // as of where the user stands
   const bool json = asks_for_json(argc, argv);
-  cluster::command_registry commands{{store, std::move(drain_time), std::move(helps)}};
+  cluster::command_registry commands{std::move(program)};
   declare_all_commands(commands);
   list_program_commands(commands, others);
   cluster::checked_output output;

@@ -9,10 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "admin/store_support.hpp"
 #include "bulwark/cluster/commands.hpp"
-#include "bulwark/command_line.hpp"
 #include "command_options.hpp"
+#include "program_context.hpp"
 
 namespace bulwark::cluster {
 
@@ -23,13 +22,6 @@ enum class help_topic { local, deploy, monitor, application, maintain, data, acc
 struct help_position {
   help_topic topic;
   int rank = 100;
-};
-
-/// Holds what the commands need to know about the program that they are part of.
-struct program_context {
-  store_support store;
-  node_line_reader drain_time;
-  command_helps helps;
 };
 
 /// Collects the commands of the program, and records which one the command line selects. Not thread-safe.

@@ -7,7 +7,7 @@
 
 #include "admin/store_support.hpp"
 #include "bulwark/cluster/commands.hpp"
-#include "bulwark/command_line.hpp"
+#include "program_context.hpp"
 
 // These functions work like their public overloads, but with the given store. The public overloads are
 // defined in apps/bulwark/src/saved_store.cpp; calling one of them links the key-value store into the
@@ -33,8 +33,7 @@ void save_backup_quietly(const common_options& common, const std::string& file);
 
 namespace bulwark {
 
-int run_command_line(const cluster::store_support& store, int argc, char** argv,
-                     cluster::node_line_reader drain_time,
-                     const std::vector<std::pair<std::string, std::string>>& others, command_helps helps);
+int run_command_line(cluster::program_context program, int argc, char** argv,
+                     const std::vector<std::pair<std::string, std::string>>& others);
 
 }  // namespace bulwark

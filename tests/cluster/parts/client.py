@@ -38,6 +38,17 @@ class Client(unittest.TestCase):
             self.finish(self.start("answers_and_errors"))
             self.assertNotIn("VERSION", self.cluster.run("ps").stdout)
 
+    def test_the_program_tells_its_own_version_and_that_of_bulwark(self):
+        def output(*words):
+            return subprocess.check_output([os.environ["NODES"], *words], text=True)
+
+        library = json.loads(output("version", "-o", "json"))
+        self.assertEqual(list(library), ["name", "version"])
+        self.assertEqual(output("--version"), f"bulwark {library['version']}\n")
+        (self.folder / "version").write_text('2.0 "beta"')
+        self.assertEqual(json.loads(output("version", "-o", "json")), library | {"app_version": '2.0 "beta"'})
+        self.assertEqual(output("--version"), f"tally 2.0 \"beta\" (bulwark {library['version']})\n")
+
     def test_each_call_takes_effect_once_through_kills_pauses_and_an_upgrade(self):
         (self.folder / "version").write_text("1.4.0")
         with self.cluster:
