@@ -99,4 +99,10 @@ http_answer error_answer(unsigned status, request_outcome outcome, const client_
   return {status, json_text_of({std::move(body)})};
 }
 
+http_answer unauthorized(const std::string& reason, bool is_token_invalid) {
+  auto answer = error_answer(401, request_outcome::refused, {reason});
+  if (is_token_invalid) answer.headers = {{"WWW-Authenticate", R"(Bearer error="invalid_token")"}};
+  return answer;
+}
+
 }  // namespace bulwark::fronts

@@ -23,4 +23,7 @@ struct client_error {
 [[nodiscard]] http_answer error_answer(unsigned status, request_outcome outcome, const client_error& error,
                                        const std::string& field = {});
 
+/// Returns a 401. If a bearer token is to blame, the challenge of RFC 6750 tells the client to get a new one.
+[[nodiscard]] http_answer unauthorized(const std::string& reason, bool is_token_invalid);
+
 }  // namespace bulwark::fronts

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "bulwark/cluster/host_header.hpp"
+#include "client_errors.hpp"
 #include "url_text.hpp"
 
 namespace bulwark::fronts {
@@ -76,10 +77,11 @@ std::optional<http_answer> check_header(request_header& header, const server& li
   take_token_from_query(header);
   const auto authorization = header[header_field::authorization];
   constexpr boost::beast::string_view scheme = "Bearer ";
-  if (listener.has_token() && !is_preflight &&
-      !(equal_ignoring_case(authorization.substr(0, scheme.size()), scheme) &&
-        listener.is_token(authorization.substr(scheme.size()))))
-    return http_routes::refusal(401, "expected the header \"Authorization: Bearer TOKEN\"");
+  if (listener.has_token() && !is_preflight) {
+    const bool has_bearer_token = equal_ignoring_case(authorization.substr(0, scheme.size()), scheme);
+    if (!has_bearer_token || !listener.is_token(authorization.substr(scheme.size())))
+      return unauthorized("expected the header \"Authorization: Bearer TOKEN\"", has_bearer_token);
+  }
   const bool is_http_1_1 = header.version() >= 11;
   if (const auto hosts = header.count(header_field::host); hosts > 1 || (hosts == 0 && is_http_1_1))
     return http_routes::refusal(400, "expected exactly one Host header", "Host");

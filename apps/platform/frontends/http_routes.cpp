@@ -85,6 +85,26 @@ later<T> as_precondition(const later<T>& check) {
   return check.reads_only().otherwise(not_executed).reads_only();
 }
 
+/// Holds the verdict of the authentication hook.
+struct caller {
+  std::string identity;
+  std::string refusal{};  ///< This says why `identity` is empty.
+};
+
+/// Makes a value of the hook's 401, so that it can be told from a 401 of the route.
+later<caller> caller_of(const later<std::string>& hook) {
+  const auto on_identity = [](std::string identity) {
+    return identity.empty() ? caller{{}, "the request has no valid credentials"}
+                            : caller{std::move(identity)};
+  };
+  const auto on_error = [](const caf::error& cause) -> later<caller> {
+    const auto refused = detail::refusal_in(cause);
+    if (refused && refused->first == 401) return caller{{}, refused->second};
+    return cause;
+  };
+  return as_precondition(hook).then(on_identity).otherwise(on_error).reads_only();
+}
+
 /// Runs the work in the span, and turns its error into a response.
 later<http_answer> measured(later<http_answer> work, const request_tracing::span& span,
                             request_tracing::request_meter* meter, fronts::served_request served) {
@@ -114,7 +134,10 @@ later<http_answer> measured(later<http_answer> work, const request_tracing::span
 
 http_routes::http_routes(std::vector<http_route> routes, const std::string& title, caf::actor answers,
                          idempotency_options idempotency, bool needs_token, authenticator authenticate)
-    : answers_{std::move(answers)}, idempotency_{idempotency}, authenticate_{std::move(authenticate)} {
+    : answers_{std::move(answers)},
+      idempotency_{idempotency},
+      authenticate_{std::move(authenticate)},
+      needs_token_{needs_token} {
   if (idempotency.retention <= duration::zero() || idempotency.bytes_max == 0)
     throw std::invalid_argument{"the retention and bytes_max of idempotency keys must be greater than zero"};
   auto show = [document = fronts::openapi_document(routes, title, needs_token, authenticate_ != nullptr)](
@@ -196,17 +219,17 @@ later<http_answer> http_routes::authenticate_and_run(const http_route& route, co
                                                      path_values values, const std::string& normal_path) const
     try {
   if (!authenticate_ || route.is_anonymous) return run(route, request, std::move(values), {});
-  const auto proceed = [this, &route, request, values](const std::string& identity) -> later<http_answer> {
-    if (identity.empty()) return refusal(401, "the request has no valid credentials");
-    return run(route, request, values, identity);
+  const auto proceed = [this, &route, request, values](const caller& verdict) -> later<http_answer> {
+    if (!verdict.identity.empty()) return run(route, request, values, verdict.identity);
+    return fronts::unauthorized(verdict.refusal, !needs_token_ && !request.headers.bearer_token().empty());
   };
   // A hook that looks at the path must see the one that has chosen the route.
   const auto path_bytes = request.target.find('?');
   if (request.target.compare(0, path_bytes, normal_path) == 0)
-    return as_precondition(authenticate_(request)).then(proceed);
+    return caller_of(authenticate_(request)).then(proceed);
   auto normalized = request;
   normalized.target.replace(0, path_bytes, normal_path);
-  return as_precondition(authenticate_(normalized)).then(proceed);
+  return caller_of(authenticate_(normalized)).then(proceed);
 } catch (...) {
   return fronts::answer_for_exception();
 }

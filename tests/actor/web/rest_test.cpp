@@ -29,6 +29,29 @@ TEST(rest_routes, they_bind_the_path_the_query_a_header_and_the_identity) {
   EXPECT_EQ(node.await(node.http({"GET", "/pages", "", "", {{"Cookie", "a=b; user=ann"}}})).status, 200u);
 }
 
+TEST(rest_routes, a_401_blames_the_bearer_token_only_if_the_hook_has_refused_it) {
+  test_cluster cluster{1, web_application()};
+  const auto hook = [](const http_request& request) -> later<std::string> {
+    const auto token = request.headers.bearer_token();
+    if (token == "expired") return refuse(401, "the token has expired");
+    return token == "valid" ? token : "";
+  };
+  const auto wrong_password = [](const http_call&) -> later<json_value> { return refuse(401, "try again"); };
+  const auto challenge = [&](const std::string& authorization, bool needs_token) {
+    const http_routes routes{
+        {{.path = "/password", .call = wrong_password}}, "test", {}, {}, needs_token, hook};
+    const auto answer = cluster.node(1).await(
+        routes.answer({"POST", "/password", "", "", {{"Authorization", authorization}}}));
+    EXPECT_EQ(answer.status, 401u);
+    return std::string{answer.headers.value_of("WWW-Authenticate")};
+  };
+  EXPECT_EQ(challenge("Bearer expired", false), R"(Bearer error="invalid_token")");
+  EXPECT_EQ(challenge("Bearer unknown", false), R"(Bearer error="invalid_token")");
+  EXPECT_EQ(challenge("Bearer valid", false), "");
+  EXPECT_EQ(challenge("Basic YQ==", false), "");
+  EXPECT_EQ(challenge("Bearer of-the-frontend", true), "");
+}
+
 TEST(rest_routes, a_retry_gets_the_same_response_on_any_node_but_another_user_does_not) {
   test_cluster cluster{3, web_application()};
   cluster.advance(2s);

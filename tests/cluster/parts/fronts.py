@@ -17,6 +17,7 @@ import threading
 import unittest
 
 from nodes import Launched, free_base, say, until
+from web import fetch
 
 PROGRAM = os.environ["PARTS"]
 
@@ -189,6 +190,9 @@ class Options(unittest.TestCase):
             for header in ("", "Bearer", "Bearer " + token[:-1], "Bearer " + token * 2, token):
                 self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": header})[0], 401)
             self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": "bearer " + token})[0], 200)
+            for header, challenge in (("Basic YQ==", "Bearer"), ("Bearer guess", 'Bearer error="invalid_token"')):
+                response = fetch(cluster.http(1), "GET", "/openapi.json", headers={"Authorization": header})
+                self.assertEqual(response.getheader("WWW-Authenticate"), challenge)
             self.assertRegex(raw(cluster.lines(1), b"TOKEN guess\nR\n"), r"^ERROR refused [^\n]*\n$")
             self.assertEqual(say(cluster.lines(1), ["TOKEN " + token, "R"])[0], ["OK", "1"])
             self.assertNotIn(token, cluster.run("logs").stdout)

@@ -114,7 +114,9 @@ class Logins(unittest.TestCase):
         self.assertEqual(self.call(valid).status, 200)
         for name, token in tokens.items():
             response = self.call(token)
-            self.assertEqual((response.status, response.getheader("WWW-Authenticate")), (401, "Bearer"), name)
+            self.assertEqual((response.status, response.getheader("WWW-Authenticate")), (401, 'Bearer error="invalid_token"'), name)
+        anonymous = fetch(self.cluster.http(1), "GET", "/export/orders", headers={"Authorization": ""})
+        self.assertEqual((anonymous.status, anonymous.getheader("WWW-Authenticate")), (401, "Bearer"))
         self.assertIn("has expired", self.call(tokens["expired"]).text)
         for log in pathlib.Path(self.cluster.folder.name).rglob("*.log"):
             self.assertNotIn(valid.split(".")[2].encode(), log.read_bytes())

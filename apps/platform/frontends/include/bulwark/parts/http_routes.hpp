@@ -195,6 +195,7 @@ class http_routes {
   caf::actor answers_;
   idempotency_options idempotency_;
   authenticator authenticate_;
+  bool needs_token_;  ///< The bearer token is then that of the frontend, and does not identify the caller.
 };
 
 /// Returns the replicated state in which the frontends of all nodes store their responses by idempotency key.
