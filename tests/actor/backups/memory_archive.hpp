@@ -5,7 +5,7 @@
 #include <map>
 
 #include "backups/archive/sealed_store.hpp"
-#include "links/scratch_directory.hpp"
+#include "scratch_directory.hpp"
 
 namespace bulwark::backups {
 

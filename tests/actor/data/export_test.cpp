@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "../links/scratch_directory.hpp"
 #include "backup/key_export.hpp"
 #include "frontends/json_text.hpp"
 #include "orders.hpp"
 #include "parts/keys/data_admin.hpp"
 #include "parts/keys/key_admin_messages.hpp"
+#include "scratch_directory.hpp"
 #include "storage/rocks_engine.hpp"
 #include "storage/row_directory.hpp"
 

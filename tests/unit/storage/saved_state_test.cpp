@@ -11,13 +11,15 @@
 #include <fstream>
 #include <iterator>
 
+#include "scratch_directory.hpp"
 #include "simulated_disk.hpp"
 
 namespace bulwark::consensus {
 namespace {
 
 std::filesystem::path fresh_file(const std::string& name) {
-  const auto path = std::filesystem::path{testing::TempDir()} / ("saved_state_" + name);
+  static const test::scratch folder;
+  auto path = folder.path() / name;
   std::filesystem::remove(path);
   return path;
 }

@@ -13,7 +13,7 @@ namespace bulwark::test {
 class scratch {
  public:
   scratch() {
-    std::string name = std::filesystem::temp_directory_path() / "bulwark-tls-XXXXXX";
+    std::string name = std::filesystem::temp_directory_path() / "bulwark-test-XXXXXX";
     if (::mkdtemp(name.data()) == nullptr) throw std::runtime_error("no temporary directory");
     path_ = name;
   }
