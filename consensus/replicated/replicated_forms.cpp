@@ -40,6 +40,7 @@ state_forms::state_forms(const std::vector<form_ptr>& commands, const std::vecto
 }
 
 std::string state_forms::conflict_with(const state_forms& other) const {
+  if (form_->text() == other.form_->text() && form_->labels() == other.form_->labels()) return {};
   return find_incompatibility(other.form_->root(), form_->root());
 }
 

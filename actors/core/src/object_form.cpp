@@ -9,6 +9,7 @@
 
 #include "bulwark/actors/core/plain_bytes.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
+#include "same_layout.hpp"
 
 namespace bulwark {
 
@@ -143,7 +144,7 @@ using pair_of_parts = std::pair<const form_part*, const form_part*>;
 
 /// `seen` holds the pairs that were already visited, because a type may be recursive.
 bool covers(const form_part& newer, const form_part& older, std::set<pair_of_parts>& seen) {
-  if (replaces_opaque(newer, older)) return true;
+  if (have_same_layout(newer, older) || replaces_opaque(newer, older)) return true;
   if (newer.kind != older.kind || newer.count != older.count) return false;
   const bool may_grow = newer.kind == '(';
   if (newer.parts.size() < older.parts.size()) return false;

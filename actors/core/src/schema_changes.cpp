@@ -9,6 +9,7 @@
 
 #include "bulwark/actors/core/enum_table.hpp"
 #include "bulwark/actors/core/plain_bytes.hpp"
+#include "same_layout.hpp"
 
 // NOLINTBEGIN(misc-no-recursion): parse() and pass_over() limit the depth of schemas and values
 
@@ -93,10 +94,6 @@ bool is_repeated(const form_part& part) { return part.kind == '[' || part.kind =
 
 const form_part& child_schema(const form_part& part, std::size_t index) {
   return *part.parts[is_repeated(part) ? 0 : index];
-}
-
-bool have_same_layout(const form_part& newer, const form_part& older) {
-  return newer.text == older.text && !newer.text.contains('^');
 }
 
 void project(const form_part& newer, std::string_view bytes, const form_part& older,

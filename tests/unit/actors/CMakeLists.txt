@@ -8,6 +8,7 @@ bulwark_test(actors_unit_test LABELS fast
     event_test.cpp
     flow_control_test.cpp
     mail_policy_test.cpp
+    object_form_test.cpp
     routing_health_test.cpp
     routing_model_test.cpp
     routing_policy_test.cpp
