@@ -18,6 +18,11 @@ function(bulwark_use_backtrace target)
     add_custom_command(OUTPUT "${folder}/libbacktrace.o" DEPENDS "${BULWARK_BACKTRACE_LIBRARY}" VERBATIM
       COMMAND "${CMAKE_LINKER}" -r --whole-archive "${BULWARK_BACKTRACE_LIBRARY}" -o "${folder}/libbacktrace.o")
     target_sources(${target} PRIVATE "${folder}/libbacktrace.o")
+    # Its license asks that binaries come with the notice at the top of its header.
+    file(READ "${BULWARK_BACKTRACE_HEADER}" header)
+    string(FIND "${header}" "*/" notice_length)
+    string(SUBSTRING "${header}" 0 ${notice_length} notice)
+    file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/copyright.libbacktrace" CONTENT "@notice@*/\n" @ONLY)
   else()
     message(WARNING "libbacktrace was not found, so crash reports will show addresses instead of functions and lines.")
   endif()
