@@ -15,6 +15,12 @@ endif()
 
 list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 include(compiler_check)
+bulwark_check_compiler(FATAL_ERROR)
+if(PROJECT_IS_TOP_LEVEL)
+  bulwark_check_dynamic_linker(FATAL_ERROR)
+else()
+  bulwark_check_dynamic_linker(WARNING)  # The parent project may give its programs a search path.
+endif()
 include(bulwark_targets)
 include(bulwark_tests)
 

@@ -40,6 +40,8 @@ else()
   message(FATAL_ERROR "CAF ${CAF_VERSION} was found, but bulwark needs ${wanted}. Add the install prefix of a supported version to CMAKE_PREFIX_PATH")
 endif()
 message(STATUS "bulwark is built on CAF ${CAF_VERSION}")
+string(REGEX MATCH "^[0-9]+\\.[0-9]+" caf_series "${CAF_VERSION}")
+set(BULWARK_CAF_SERIES "${caf_series}" CACHE INTERNAL "")
 find_package(OpenSSL 3.0 REQUIRED)
 find_package(spdlog REQUIRED)
 

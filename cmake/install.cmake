@@ -92,7 +92,7 @@ configure_package_config_file(cmake/bulwarkConfig.cmake.in "${PROJECT_BINARY_DIR
   INSTALL_DESTINATION "${package_dir}" PATH_VARS testkit_archive test_cluster_archive NO_SET_AND_CHECK_MACRO NO_CHECK_REQUIRED_COMPONENTS_MACRO)
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/bulwarkConfig.cmake" "${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" cmake/FindCAF.cmake
-  DESTINATION "${package_dir}" COMPONENT development)
+  cmake/compiler_check.cmake DESTINATION "${package_dir}" COMPONENT development)
 
 # The prefix as seen from the .pc file, so that the installed tree can be moved.
 set(pkgconfig_dir "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
@@ -129,6 +129,7 @@ install(CODE "
   file(INSTALL \"\${file}\" DESTINATION \"\${CMAKE_INSTALL_PREFIX}/${pkgconfig_dir}\")" COMPONENT development)
 
 install(FILES LICENSE README.md CHANGELOG.md DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT development)
+install(FILES "${PROJECT_BINARY_DIR}/copyright.libbacktrace" DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT development OPTIONAL)
 if(TARGET bulwark)
   set_target_properties(bulwark PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)  # for a CAF outside of the system's folders
   install(TARGETS bulwark RUNTIME COMPONENT programs)

@@ -23,6 +23,7 @@ add_test(NAME layers.check_finds_violations COMMAND ${CMAKE_COMMAND} -D "SCRATCH
   -P "${PROJECT_SOURCE_DIR}/cmake/layer_check_test.cmake")
 add_test(NAME setup COMMAND "${PROJECT_SOURCE_DIR}/cmake/setup_test.sh")
 add_test(NAME compiler_cache COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tools/compiler_cache_test")
+add_test(NAME compiler_check COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tools/compiler_check_test")
 add_test(NAME lint COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tools/lint_test")
 set_tests_properties(compiler_cache lint PROPERTIES SKIP_RETURN_CODE 77 PROCESSORS 2 COST 100 TIMEOUT 300)
 add_test(NAME mutants.plant COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/mutants/plant_test")
