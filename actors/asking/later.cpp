@@ -58,8 +58,9 @@ struct retry_loop final : detail::outcome_receiver {
     const auto remaining = detail::time_for_step(context, duration::max());
     if (options.is_final && options.is_final(latest)) return give_up(error);
     if (!may_help || ++attempts >= options.tries || !remaining || *remaining <= delay) return give_up(error);
-    detail::wait_then(context.self, delay, [self = caf::intrusive_ptr<retry_loop>{this}] { self->next(); });
-  }
+    std::function<void()> next_attempt = [self = caf::intrusive_ptr<retry_loop>{this}] { self->next(); };
+    detail::wait_then(context.self, delay, std::move(next_attempt));
+  }  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the analyzer loses track of the moved function
 
   const asking context;
   const detail::untyped_task task;
