@@ -23,6 +23,7 @@ prepare_copy_with_actors() {
   copy=$PWD/build/mutants/actors
   tree=$copy/build/release
   planted=$copy.planted
+  log=$copy.log
   mkdir -p "$copy"
   git ls-files -z | tar --null -c -T - | tar -x -C "$copy"
   if [[ -f $planted ]]; then (cd "$copy" && xargs -r touch -c) <"$planted"; fi
