@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <algorithm>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/connection_wait.hpp"
 #include "command_registry.hpp"
 #include "node_requests.hpp"
 
@@ -9,7 +11,10 @@ namespace bulwark::cluster {
 using namespace std::chrono_literals;
 
 exit_code run_restart(const common_options& common, const std::string& node) {
-  return act_on_node(common, node, {{"do", "restart"}}, "restarted", std::max(common.timeout, 120000ms));
+  const auto code =
+      act_on_node(common, node, {{"do", "restart"}}, "restarted", std::max(common.timeout, 120000ms));
+  await_connections(resolve_cluster(common));
+  return code;
 }
 
 void declare_restart_command(command_registry& commands) {

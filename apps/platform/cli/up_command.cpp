@@ -18,6 +18,7 @@
 
 #include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
+#include "admin/connection_wait.hpp"
 #include "admin/incomplete_import.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/node_disks.hpp"
@@ -322,7 +323,10 @@ exit_code run_up(const store_support& store, const common_options& common, const
   lock.release();  // the background process shares it and keeps it
   const auto outcome =
       await_start(background, options.wait, [](const std::string& text) { std::cout << text << std::flush; });
-  if (outcome.started) return exit_code::ok;
+  if (outcome.started) {
+    await_connections(directory);
+    return exit_code::ok;
+  }
   if (!common.json && !outcome.is_explained) print_tails(launch);
   throw failure(exit_code::unhealthy, "the cluster did not get ready: " + outcome.error,
                 "the logs are in " + directory.root().string());

@@ -6,6 +6,7 @@ bulwark_test(launcher_process_test LABELS cluster TIMEOUT 90
   SOURCES
     failed_start_test.cpp
     full_output_test.cpp
+    healthy_after_start_test.cpp
     launcher_end_test.cpp
     standing_reader_test.cpp)
 bulwark_test_paths(launcher_process_test BULWARK_PROGRAM "$<TARGET_FILE:bulwark>")
