@@ -2,7 +2,8 @@
 # Finds CAF. Debian's 0.17 packages ship no CMake package file; a newer CAF brings its own and is preferred.
 # Provides CAF::core, CAF::io and CAF::openssl, as far as the libraries are present. With BULWARK_CAF=0.17 no newer one is looked for.
 set(CAF_FOUND FALSE)
-if(NOT BULWARK_CAF STREQUAL "0.17")
+# If the application has found a newer one itself, that one is linked in any case, so its version must be reported.
+if(NOT BULWARK_CAF STREQUAL "0.17" OR (CAF_DIR AND TARGET CAF::core))
   find_package(CAF CONFIG QUIET COMPONENTS ${CAF_FIND_COMPONENTS})
 endif()
 if(CAF_FOUND)
