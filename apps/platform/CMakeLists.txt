@@ -107,6 +107,7 @@ bulwark_library(cluster COLD
     admin/cluster_config.cpp
     admin/cluster_contact.cpp
     admin/cluster_view.cpp
+    admin/cluster_wait.cpp
     admin/control_client.cpp
     admin/control_server.cpp
     admin/events_view.cpp

@@ -2,8 +2,6 @@
 #include "bulwark/cluster/cluster_view.hpp"
 
 #include <algorithm>
-#include <ranges>
-#include <thread>
 #include <utility>
 
 #include "admin/partition_view.hpp"
@@ -11,7 +9,6 @@
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/supervision/core/vitals.hpp"
 #include "cluster_contact.hpp"
-#include "connection_wait.hpp"
 #include "json_fields.hpp"
 #include "status_fields.hpp"
 #include "view_json.hpp"
@@ -119,34 +116,6 @@ bool is_heard_by_a_peer(const cluster_view& view, const std::string& id) {
       view.nodes, [&](const node_view& observer) { return std::ranges::any_of(observer.peers, is_heard); });
 }
 
-/// Whether the running nodes reach each other and follow one leader. A new one may not answer yet.
-bool is_connected(const cluster_view& view) {
-  const auto is_running = [](const node_view& node) { return node.answered || node.state == "up"; };
-  auto running = view.nodes | std::views::filter(is_running);
-  const auto is_missed = [&](const peer_view& peer) {
-    return !peer.is_well() && std::ranges::contains(running, peer.id, &node_view::id);
-  };
-  return std::ranges::all_of(running, [&](const node_view& node) {
-    return node.leader && node.leader == running.front().leader &&
-           std::ranges::none_of(node.peers, is_missed);
-  });
-}
-
-/// Observes the cluster until it is as wanted, nobody answers, or `time_limit` has passed.
-cluster_view observe_until(const cluster_directory& directory, std::chrono::milliseconds timeout,
-                           std::chrono::seconds time_limit, bool (*is_as_wanted)(const cluster_view&)) {
-  constexpr std::chrono::milliseconds pause_max{160};
-  auto view = observe(directory, timeout);
-  const auto deadline = std::chrono::steady_clock::now() + time_limit;
-  for (std::chrono::milliseconds pause{20};
-       view.any_answer() && !is_as_wanted(view) && std::chrono::steady_clock::now() < deadline;
-       pause = std::min(2 * pause, pause_max)) {
-    std::this_thread::sleep_for(pause);
-    view = observe(directory, timeout);
-  }
-  return view;
-}
-
 tint tint_of(const std::string& state) {
   if (state == "up") return tint::good;
   if (state == "removed") return tint::dim;
@@ -225,15 +194,6 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
     if (node.state == "down" && !node.answered && std::ranges::count(removed, node.id) > 0)
       node.state = "removed";
   return view;
-}
-
-cluster_view observe_after_election(const cluster_directory& directory, std::chrono::milliseconds timeout) {
-  return observe_until(directory, timeout, std::chrono::seconds{2},
-                       [](const cluster_view& view) { return !view.leader().empty(); });
-}
-
-void await_connections(const cluster_directory& directory) {
-  observe_until(directory, std::chrono::seconds{1}, std::chrono::seconds{3}, is_connected);
 }
 
 cluster_view observe(const cluster_directory& directory, std::chrono::milliseconds timeout) {

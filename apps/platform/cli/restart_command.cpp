@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "admin/cluster_contact.hpp"
-#include "admin/connection_wait.hpp"
+#include "admin/cluster_wait.hpp"
 #include "command_registry.hpp"
 #include "node_requests.hpp"
 

@@ -18,7 +18,7 @@
 
 #include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
-#include "admin/connection_wait.hpp"
+#include "admin/cluster_wait.hpp"
 #include "admin/incomplete_import.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/node_disks.hpp"
