@@ -30,7 +30,7 @@ failures_in() {
   awk '/^Traceback / {shown = ++count <= 3} shown && !/^ +\^+$/; /^[^ ]/ && !/^Traceback / {shown = 0} /^n[0-9]+ has exited with/' "$1" |
     cut -c 1-200
   # Other scripts print their own findings, directly below the result.
-  grep -a -m 3 -A 3 -E '^ *[0-9]+/[0-9]+ Test +#.*\*\*\*' "$1" | cut -c 1-400 || true
+  grep -a -m 3 -A 3 -E '^ *[0-9]+/[0-9]+ Test +#.*\*\*\*(Failed|Timeout|Exception)' "$1" | cut -c 1-400 || true
 }
 
 # counted COMMAND...: runs ctest in some way and counts its single tests.
