@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <caf/message.hpp>
 #include <string>
 
 #include "bulwark/actors/compat.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <caf/message.hpp>
+#include <caf/fwd.hpp>
 #include <functional>
 #include <map>
 #include <memory>

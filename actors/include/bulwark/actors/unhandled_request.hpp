@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <cstdint>  // On CAF 0.17, the next header needs this one and does not include it.
+
 #include <caf/mailbox_element.hpp>
 
 #include "bulwark/actors/core/time.hpp"

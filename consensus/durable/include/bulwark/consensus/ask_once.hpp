@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <caf/message.hpp>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/packed.hpp"
 
 namespace bulwark::consensus::once {

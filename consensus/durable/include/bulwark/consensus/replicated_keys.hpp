@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <caf/message.hpp>
 #include <string>
 
+#include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/packed.hpp"
 #include "bulwark/consensus/ask_once.hpp"
