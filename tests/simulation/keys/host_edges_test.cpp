@@ -169,6 +169,18 @@ TEST_F(host_edges, before_version_6_an_outbox_is_sent_without_counting_crashes) 
   EXPECT_EQ(call("a", {.outbox = {{.key = "b"}}}), "a: changed; send 1 to b");
 }
 
+TEST_F(host_edges, an_outbox_is_not_sent_again_until_an_expired_lease_is_renewed) {
+  start();
+  call("a", {.outbox = {{.key = "b"}}});
+  core().on_transmitted("a", transmitted.back(), attempt_failure::not_handled);
+  sync();
+  now += holder_lease + 1min;
+  core().tick(100);
+  EXPECT_EQ(transmitted.size(), 1U);
+  pass(1s);
+  EXPECT_EQ(transmitted.size(), 2U);
+}
+
 TEST_F(host_edges, the_crashes_of_a_message_are_saved_and_a_retry_by_an_operator_clears_them) {
   start();
   call("a", {.outbox = {{.key = "b"}}});

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <gmock/gmock.h>
 
+#include "bulwark/consensus/core/commit_offer.hpp"
 #include "bulwark/consensus/core/joint_command.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 
@@ -62,6 +63,22 @@ TEST(joint_commands, a_truncated_command_or_a_dropped_state_lets_nothing_through
   EXPECT_EQ(machines.query(addressed_to("a", {})), "");
   machines.apply(drop_state_command("a"));
   EXPECT_FALSE(apply_joint(machines, commit).is_applied);
+}
+
+TEST(joint_commands, an_exchange_revokes_the_guard_of_a_host_that_may_lose_its_keys_and_no_other) {
+  const auto keeps_guard_of_7 = [](const exchange& command) {
+    auto machines = machines_with({});
+    const auto guard = apply_joint(machines, {.wanted = {7}}).guards.at(0);
+    joint_command joint;
+    add_guards(command, joint);
+    apply_joint(machines, joint);
+    return apply_joint(machines, {.required = {{7, guard}}}).is_applied;
+  };
+  EXPECT_FALSE(keeps_guard_of_7({.host = {.id = 8}, .silent = {{.id = 9}, {.id = 7}}}));
+  EXPECT_FALSE(keeps_guard_of_7({.host = {.id = 7}, .leaves = true}));
+  EXPECT_FALSE(keeps_guard_of_7({.host = {.id = 7}, .extension = {.renews_guard = true}}));
+  EXPECT_TRUE(keeps_guard_of_7({.host = {.id = 7}, .silent = {{.id = 8}}}));
+  EXPECT_TRUE(keeps_guard_of_7({.host = {.id = 8}, .leaves = true}));
 }
 
 TEST(joint_commands, the_oldest_guard_makes_room) {
