@@ -123,6 +123,7 @@ TEST_F(row_group, damage_in_received_rows_does_not_keep_the_replica_down) {
   const auto cause = watch_exit(follower);
   pass(20s);
   EXPECT_EQ(*cause, "block 7");
+  EXPECT_THAT(nodes[follower].disk.list("/rows"), testing::Not(testing::Contains("damaged")));
   nodes[follower].read_failure.reset();
   cut_power(follower);
   group.start(follower);
