@@ -18,7 +18,9 @@ CORE_SHARE, QUOTA_PERIOD_US = 0.15, 20_000
 
 @contextlib.contextmanager
 def cluster_of(program: str, nodes: int, is_partitioned: bool) -> Iterator[tuple[Launched, list[int]]]:
-    with Launched(program, nodes, "--timeout-ms", 3000, "--election-timeout-ms", 3000, "--idle-ms", 1000, http=False) as cluster:
+    # The load saturates the nodes and never retries, so its requests must wait instead of being refused.
+    patience = ("--timeout-ms", 3000, "--election-timeout-ms", 3000, "--queue-time-ms", 0)
+    with Launched(program, nodes, *patience, "--idle-ms", 1000, http=False) as cluster:
         if is_partitioned:
             cluster.run("partition").check_returncode()
         time.sleep(4)
