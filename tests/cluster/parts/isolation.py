@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import signal
 import unittest
 import unittest.mock
@@ -68,9 +69,13 @@ class Isolation(unittest.TestCase):
         def memory_kib():
             return sum(int(status_of(pid)["RssAnon"][0]) for pid in nodes)
 
+        def has_each_stack(log):
+            """A node reads the debug information of a source file when a stack first passes through it."""
+            return all(re.search(f"{CAUSES[fault]}.*; stack: ", log.read_text()) for fault in ("null", "abort", "overflow", "memory"))
+
         until(lambda: all(children == 12 for children, _ in usage()), "each node has eight workers and four spares")
         before = usage()
-        until(lambda: inject(40) or all("; stack: " in log.read_text() for log in self.cluster.home.glob("c/n*.log")),
+        until(lambda: inject(40) or all(map(has_each_stack, self.cluster.home.glob("c/n*.log"))),
               "each node has read the debug information, which it keeps", 300)
         warm_kib = memory_kib()
         inject(sized(80, 1000))
