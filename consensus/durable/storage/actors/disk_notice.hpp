@@ -3,6 +3,7 @@
 
 #include <atomic>
 
+#include "bulwark/actors/core/time.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 
 namespace bulwark::consensus::rows {
