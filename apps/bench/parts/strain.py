@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Measures completed requests against offered load, and the latency with one sick node."""
 import argparse
+import math
 import os
 import pathlib
 import tempfile
@@ -23,15 +24,17 @@ COLOURS = ("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00")
 
 def plot(curves: dict[str, list[float]]) -> str:
     """Draws, for each workload, the completed requests at each of FACTORS as a share of its capacity."""
+    top_percent = 50 * math.ceil(2 * max(1.0, *(max(shares) for shares in curves.values())))
+
     def place(factor: float, share: float) -> tuple[float, float]:
-        return 60 + factor * 46, 250 - share * 150
+        return 60 + factor * 46, 250 - 220 * 100 * share / top_percent
 
     def text(x: float, y: float, words: str, anchor: str = "middle", colour: str = "#333") -> str:
         return f'<text x="{x:.0f}" y="{y:.0f}" text-anchor="{anchor}" fill="{colour}">{words}</text>'
 
     parts = ['<rect width="660" height="300" fill="#fff"/>', text(290, 290, "Offered load, as a multiple of the capacity"),
              text(60, 16, "Completed requests, as a share of the capacity", "start")]
-    for percent in range(0, 151, 50):
+    for percent in range(0, top_percent + 1, 50):
         y = place(0, percent / 100)[1]
         parts += [f'<path d="M60 {y:.0f}H520" stroke="#ddd"/>', text(52, y + 4, f"{percent} %", "end")]
     parts += [text(place(factor, 0)[0], 268, str(factor)) for factor in (0, 1, 2, 5, 10)]
