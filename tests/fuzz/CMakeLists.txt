@@ -13,7 +13,7 @@ if(NOT BULWARK_CORES_ONLY)
   target_link_libraries(bulwark_fuzz_targets PUBLIC bulwark::kv bulwark::parts PRIVATE bulwark_platform_internals)
   target_include_directories(bulwark_fuzz_targets PRIVATE "${PROJECT_SOURCE_DIR}/apps/kv/core")
   target_include_directories(bulwark_fuzz_targets SYSTEM PRIVATE "${BULWARK_SODIUM_HEADERS}")
-  target_sources(fuzz_test PRIVATE frontend_exceptions_test.cpp)
+  target_sources(fuzz_test PRIVATE frontend_exceptions_test.cpp frontend_signals_test.cpp)
   target_include_directories(fuzz_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/platform")
 endif()
 

@@ -59,6 +59,15 @@ std::uint16_t reserve_port() {
   return ntohs(address.sin_port);
 }
 
+/// Stops early if the frontend closes the connection, as it may after bad input.
+void send_all(int socket, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const auto size = ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (size < 0 && errno != EINTR) return;
+    if (size > 0) bytes.remove_prefix(static_cast<std::size_t>(size));
+  }
+}
+
 std::vector<http_route> echo_routes(const services&) {
   const auto echo = [](const http_call& call) -> later<json_value> {
     if (call.key == "throw") throw std::runtime_error{"the handler fails"};
@@ -153,9 +162,11 @@ std::string running_frontend::exchange(std::string_view bytes) const {
   const timeval timeout{30, 0};
   ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
   const auto address = loopback_at(port_);
-  BULWARK_INVARIANT(::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
-  for (const auto part : {bytes.substr(0, bytes.size() / 2), bytes.substr(bytes.size() / 2)})
-    ::send(socket, part.data(), part.size(), MSG_NOSIGNAL);
+  // The timer of libFuzzer can interrupt each of the calls below.
+  while (::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
+    BULWARK_INVARIANT(errno == EINTR);
+  send_all(socket, bytes.substr(0, bytes.size() / 2));
+  send_all(socket, bytes.substr(bytes.size() / 2));
   ::shutdown(socket, SHUT_WR);
   std::string answer;
   std::array<char, 4096> piece{};
